@@ -86,6 +86,9 @@ public sealed class ReplicatedStateClientOptions
         set;
     }
 
+    /// <summary>The share of this process's own traces in which calls get a span; null for no spans. A node's own client sets it.</summary>
+    internal Func<double?> TraceSampleRate { get; set; } = static () => 1;
+
     /// <summary>How long a connection is used.</summary>
     internal TimeSpan ConnectionMaxAge => Security.UsesTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
 

@@ -32,12 +32,19 @@ internal sealed class CallIntake(NodeParts parts)
         request.Complete(new NodeReply { Status = status, Message = message });
     }
 
+    /// <summary>Counts and refuses a call. An unknown machine's name is no label, or callers could add series at will.</summary>
+    private void Reject(NodeRequest request, ReplyStatus status, string message)
+    {
+        parts.Metrics.CountError(parts.Groups.Find(request.Machine)?.Description.Name ?? "", status);
+        Refuse(request, status, message);
+    }
+
     private void Admit(GroupReplica replica, NodeRequest request)
     {
         // Only the nodes themselves change members and groups. A client that could change them could break the cluster.
         if (replica.Id == GroupId.System && request.Kind is not (RequestKind.Query or RequestKind.Watch))
         {
-            Refuse(
+            Reject(
                 request,
                 ReplyStatus.UnknownMachine,
                 $"The group '{SystemMachine.MachineName}' belongs to the cluster itself and takes no calls but queries.");
@@ -46,12 +53,8 @@ internal sealed class CallIntake(NodeParts parts)
 
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
-        request.ArrivedUs = _node.Clock.MonotonicUs;
-        if (!parts.Admission.TryEnter())
-        {
-            replica.Parts.Completions.Statistics.Count(request, ReplyStatus.Overloaded, request.ArrivedUs);
+        if (!replica.Parts.Completions.TryAdmit(request))
             Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} calls are under way on this node.");
-        }
         else if (!replica.Parts.Incoming.TryAnswerAtOnce(request) && !replica.Shard.TryPost(ShardMail.Request(replica, request)))
             replica.Parts.Completions.Refuse(
                 request,
@@ -64,7 +67,7 @@ internal sealed class CallIntake(NodeParts parts)
     {
         if (request.Payload.Length > _node.Options.CommandBytesMax)
         {
-            Refuse(
+            Reject(
                 request,
                 ReplyStatus.PayloadTooLarge,
                 $"The command has {request.Payload.Length} bytes; at most {_node.Options.CommandBytesMax} are accepted "
@@ -75,7 +78,7 @@ internal sealed class CallIntake(NodeParts parts)
         var header = new CommandHeader { Session = request.Session, IdempotencyKey = request.IdempotencyKey.Span, Caller = request.Caller };
         if (header.Flaw is { } flaw)
         {
-            Refuse(request, ReplyStatus.InvalidCommand, flaw);
+            Reject(request, ReplyStatus.InvalidCommand, flaw);
             return false;
         }
 
@@ -89,11 +92,11 @@ internal sealed class CallIntake(NodeParts parts)
         }
         catch (UnknownCommandException unknown)
         {
-            Refuse(request, ReplyStatus.UnknownCommand, unknown.Message);
+            Reject(request, ReplyStatus.UnknownCommand, unknown.Message);
         }
         catch (InvalidCommandException invalid)
         {
-            Refuse(request, ReplyStatus.InvalidCommand, invalid.Message);
+            Reject(request, ReplyStatus.InvalidCommand, invalid.Message);
         }
 
         return false;
@@ -105,11 +108,11 @@ internal sealed class CallIntake(NodeParts parts)
             ? parts.Machines.Registrations.Count > 0
             : parts.Machines.Registrations.Any(machine => machine.Name == request.Machine);
         if (request.Machine is null && parts.View.State.Groups.Count > 1)
-            Refuse(request, ReplyStatus.UnknownMachine, "The cluster hosts several machines, so a call must name one.");
+            Reject(request, ReplyStatus.UnknownMachine, "The cluster hosts several machines, so a call must name one.");
         else if (expected)
-            Refuse(request, ReplyStatus.NoLeader, WhyNotRunYet());
+            Reject(request, ReplyStatus.NoLeader, WhyNotRunYet());
         else
-            Refuse(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.");
+            Reject(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.");
     }
 
     private string WhyNotRunYet()

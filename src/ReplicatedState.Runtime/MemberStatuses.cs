@@ -21,6 +21,7 @@ internal static class MemberStatuses
                 Machines = member.Machines,
                 Standing = member.Standing,
                 Labels = member.Labels,
+                Reconnects = peer?.Reconnects ?? 0,
                 Trouble = peer is { IsConnected: false } ? peer.Trouble : null,
             });
         }

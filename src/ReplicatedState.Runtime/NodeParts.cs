@@ -15,6 +15,7 @@ using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime;
@@ -53,12 +54,14 @@ internal sealed class NodeParts
         _services = services;
         _directory = directory;
         _store = store;
-        var log = new NodeLog(services.Loggers.CreateLogger("ReplicatedState.Node"));
+        var log = new NodeLog(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Node"), options));
         Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log);
+        Metrics = new NodeMetrics(Node, services.Meter);
         Machines = new MachineCatalog(machines);
         Admission = new AdmissionLimit(options.PendingRequestsMax);
         Cursors = new CursorTable(services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize);
         var slabs = new SlabPool(SlabBytesKept);
+        Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax);
         var queue = new SupervisorQueue();
         var sender = new PeerSender(Node, Peers);
         var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath));
@@ -69,17 +72,19 @@ internal sealed class NodeParts
         if (noRoom is not null)
             spaceWatch.OnRefused(noRoom);
         StoredGroups stored = ReadStored(store, files);
-        Storage = new StorageWorker(Node, store, sender, Admission);
+        Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
         _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups);
         var forGroups = new GroupServices
         {
             Node = Node,
+            Metrics = Metrics,
+            Transitions = new TransitionLog(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Consensus"), options)),
             View = View,
             Machines = Machines,
             Scheduler = services.Scheduler,
             Entropy = services.Entropy,
             Slabs = slabs,
-            Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax),
+            Memory = Memory,
             Admission = Admission,
             Cursors = Cursors,
             Space = Space,
@@ -122,6 +127,10 @@ internal sealed class NodeParts
     }
 
     public NodeContext Node { get; }
+
+    public NodeMetrics Metrics { get; }
+
+    public MemoryBudget Memory { get; }
 
     public MachineCatalog Machines { get; }
 

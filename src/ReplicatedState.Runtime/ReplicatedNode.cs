@@ -102,6 +102,13 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 UptimeMs = _services.Clock.MonotonicMs - _startedAtMs,
                 OpenResults = parts.Cursors.Count,
                 OpenResultBytes = parts.Cursors.Memory.Bytes,
+                MemoryBytes = parts.Memory.Bytes,
+                LowSpaceBytes = parts.Space.LowBytes,
+                PendingWrites = parts.Storage.Waiting,
+                DiskWaitMs = parts.Storage.WritingMs,
+                StalledMs = groups.Count == 0
+                    ? 0
+                    : Math.Max(0, node.Clock.MonotonicMs - groups.Min(static group => group.WrittenAtMs) - _options.Raft.TickMs),
             };
         }
     }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Calls;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.Security;
 
@@ -15,7 +16,7 @@ public static class ReplicatedStateCallsEndpointRouteBuilderExtensions
     /// machines that this node hosts, in JSON.
     /// </summary>
     /// <param name="endpoints">The application.</param>
-    /// <param name="prefix">The path before the two routes.</param>
+    /// <param name="prefix">The path before the two routes. <c>admin_api.path_prefix</c> replaces the default.</param>
     /// <returns>The two routes, for conventions such as <c>RequireAuthorization</c>.</returns>
     /// <remarks>
     /// Every client that reaches these routes can execute every command, including those that no route of the application offers. That is
@@ -28,7 +29,7 @@ public static class ReplicatedStateCallsEndpointRouteBuilderExtensions
         ArgumentNullException.ThrowIfNull(endpoints);
         if (endpoints.ServiceProvider.GetService<IServiceProviderIsService>()?.IsService(typeof(CallService)) != true)
             throw new InvalidOperationException("The application has no node: call AddReplicatedState first.");
-        RouteGroupBuilder group = endpoints.MapGroup(prefix);
+        RouteGroupBuilder group = endpoints.MapGroup(endpoints.ServiceProvider.GetRequiredService<LiveOptions>().PrefixFor(prefix));
         group.MapPost("/apply", static context => context.RequestServices.GetRequiredService<CallService>().ApplyAsync(context))
             .RequireRole(AccessRole.Operator);
         group.MapPost("/read", static context => context.RequestServices.GetRequiredService<CallService>().ReadAsync(context))

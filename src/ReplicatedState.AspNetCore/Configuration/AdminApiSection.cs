@@ -3,6 +3,17 @@ namespace ReplicatedState.AspNetCore;
 /// <summary>Who may call the node, over HTTP and over gRPC: keys <c>admin_api.*</c>.</summary>
 public sealed class AdminApiSection
 {
+    internal const string DefaultPrefix = "/consensus";
+
+    /// <summary>
+    /// Whether <c>MapReplicatedState</c> maps the routes for members, leadership, snapshots and upgrades. Status, health and metrics stay.
+    /// Default: true.
+    /// </summary>
+    public bool Enabled { get; set; } = true;
+
+    /// <summary>The path before the routes, unless the application maps them at another one. Default: "/consensus".</summary>
+    public string PathPrefix { get; set; } = DefaultPrefix;
+
     /// <summary>
     /// Whether callers must identify themselves, by an API key, a token or a certificate. Only the health routes stay open. Default: false.
     /// </summary>

@@ -56,9 +56,9 @@ internal sealed record ConsensusKey(string Path, Action<ConsensusOptions, string
             : throw new FormatException($"'{text}' is no whole number");
 
     private static double ParseFactor(string text) =>
-        double.TryParse(text.Trim(), NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out double factor)
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double factor) && double.IsFinite(factor)
             ? factor
-            : throw new FormatException($"'{text}' is no number: write 2 or 1.5");
+            : throw new FormatException($"'{text}' is no number: write digits and a point, as in 1.0");
 
     private static long ParseSize(string text, long max)
     {

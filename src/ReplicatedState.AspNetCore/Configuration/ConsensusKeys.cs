@@ -89,6 +89,8 @@ internal static class ConsensusKeys
         Time("security.connection_max_age", o => o.Security.ConnectionMaxAge, (o, v) => o.Security.ConnectionMaxAge = v),
         Switch("security.rollout", o => o.Security.Rollout, (o, v) => o.Security.Rollout = v),
 
+        Switch("admin_api.enabled", o => o.AdminApi.Enabled, (o, v) => o.AdminApi.Enabled = v),
+        Text("admin_api.path_prefix", o => o.AdminApi.PathPrefix, (o, v) => o.AdminApi.PathPrefix = v),
         Switch("admin_api.enable_auth", o => o.AdminApi.EnableAuth, (o, v) => o.AdminApi.EnableAuth = v),
         Text("admin_api.api_key", o => o.AdminApi.ApiKey, (o, v) => o.AdminApi.ApiKey = v),
         Text("admin_api.jwt_authority", o => o.AdminApi.JwtAuthority, (o, v) => o.AdminApi.JwtAuthority = v),
@@ -134,5 +136,51 @@ internal static class ConsensusKeys
             "resilience.circuit_breaker_timeout",
             o => o.Resilience.CircuitBreakerTimeout,
             (o, v) => o.Resilience.CircuitBreakerTimeout = v),
+
+        Switch("health.enabled", o => o.Health.Enabled, (o, v) => o.Health.Enabled = v).Live(),
+        Time("health.check_interval", o => o.Health.CheckInterval, (o, v) => o.Health.CheckInterval = v).Live(),
+        Time("health.timeout", o => o.Health.Timeout, (o, v) => o.Health.Timeout = v).Live(),
+        Number("health.unhealthy_threshold", o => o.Health.UnhealthyThreshold, (o, v) => o.Health.UnhealthyThreshold = v).Live(),
+        Number("health.healthy_threshold", o => o.Health.HealthyThreshold, (o, v) => o.Health.HealthyThreshold = v).Live(),
+
+        Switch("observability.metrics.enabled", o => o.Observability.Metrics.Enabled, (o, v) => o.Observability.Metrics.Enabled = v).Live(),
+        Time(
+            "observability.metrics.collection_interval",
+            o => o.Observability.Metrics.CollectionInterval,
+            (o, v) => o.Observability.Metrics.CollectionInterval = v).Live(),
+        Text(
+            "observability.metrics.namespace",
+            o => o.Observability.Metrics.Namespace,
+            (o, v) => o.Observability.Metrics.Namespace = v).Live(),
+        Switch(
+            "observability.metrics.enable_detailed_metrics",
+            o => o.Observability.Metrics.EnableDetailedMetrics,
+            (o, v) => o.Observability.Metrics.EnableDetailedMetrics = v).Live(),
+        Switch("observability.tracing.enabled", o => o.Observability.Tracing.Enabled, (o, v) => o.Observability.Tracing.Enabled = v).Live(),
+        Text(
+            "observability.tracing.service_name",
+            o => o.Observability.Tracing.ServiceName,
+            (o, v) => o.Observability.Tracing.ServiceName = v),
+        Factor(
+            "observability.tracing.sample_rate",
+            o => o.Observability.Tracing.SampleRate,
+            (o, v) => o.Observability.Tracing.SampleRate = v).Live(),
+        Text(
+            "observability.logging.level",
+            o => o.Observability.Logging.Level?.ToString().ToLowerInvariant() ?? "",
+            (o, v) => o.Observability.Logging.Level = ObservabilityRules.ParseLevel(v)).Live(),
+        Switch(
+            "observability.logging.enable_structured",
+            o => o.Observability.Logging.EnableStructured,
+            (o, v) => o.Observability.Logging.EnableStructured = v).Live(),
+        Switch(
+            "observability.logging.log_raft_details",
+            o => o.Observability.Logging.LogRaftDetails,
+            (o, v) => o.Observability.Logging.LogRaftDetails = v).Live(),
+
+        Switch("events.enabled", o => o.Events.Enabled, (o, v) => o.Events.Enabled = v).Live(),
+        Switch("events.emit_leader_change", o => o.Events.EmitLeaderChange, (o, v) => o.Events.EmitLeaderChange = v).Live(),
+        Switch("events.emit_node_events", o => o.Events.EmitNodeEvents, (o, v) => o.Events.EmitNodeEvents = v).Live(),
+        Switch("events.emit_cluster_events", o => o.Events.EmitClusterEvents, (o, v) => o.Events.EmitClusterEvents = v).Live(),
     ];
 }

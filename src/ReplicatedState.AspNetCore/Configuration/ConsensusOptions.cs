@@ -103,4 +103,13 @@ public sealed class ConsensusOptions
 
     /// <summary>How nodes communicate with each other.</summary>
     public TransportSection Transport { get; } = new();
+
+    /// <summary>Metrics, traces and logs.</summary>
+    public ObservabilitySection Observability { get; } = new();
+
+    /// <summary>How the node checks itself.</summary>
+    public HealthSection Health { get; } = new();
+
+    /// <summary>Which events of the cluster the application gets.</summary>
+    public EventsSection Events { get; } = new();
 }

@@ -19,11 +19,15 @@ internal static class ConsensusOptionsValidator
         ValidateStorage(options, report);
         ValidateTransport(options, report);
         SecurityRules.Validate(options, report);
+        ObservabilityRules.Validate(options, report);
     }
 
     /// <summary>Whether a text is a valid name of a node or a cluster.</summary>
     public static bool IsName(string text) =>
         text.Length is >= 1 and <= 64 && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '_' or '-');
+
+    /// <summary>Whether a text is a path of names, with or without slashes around it.</summary>
+    public static bool IsPath(string text) => text.Split('/', StringSplitOptions.RemoveEmptyEntries).All(IsName) && !text.Contains("//");
 
     private static void ValidateIdentity(ConsensusOptions options, ConfigurationReport report)
     {
@@ -39,6 +43,8 @@ internal static class ConsensusOptionsValidator
 
     private static void ValidateEndpoints(ConsensusOptions options, ConfigurationReport report)
     {
+        if (!IsPath(options.AdminApi.PathPrefix))
+            report.Refuse($"admin_api.path_prefix: '{options.AdminApi.PathPrefix}' is no path such as /consensus");
         RequirePort("bind_port", options.BindPort, 0, report);
         RequirePort("http_port", options.HttpPort, 0, report);
         RequirePort("advertise_port", options.AdvertisePort, 0, report);

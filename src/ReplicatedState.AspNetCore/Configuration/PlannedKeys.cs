@@ -38,30 +38,5 @@ internal static class PlannedKeys
 
         new("security.enable_encryption", "false", NoEncryption),
         new("security.encryption_key", null, NoEncryption),
-
-        new("health.enabled", "true"),
-        new("health.check_interval"),
-        new("health.timeout"),
-        new("health.unhealthy_threshold"),
-        new("health.healthy_threshold"),
-
-        new("observability.metrics.enabled", "false"),
-        new("observability.metrics.collection_interval"),
-        new("observability.metrics.namespace"),
-        new("observability.metrics.enable_detailed_metrics", "false"),
-        new("observability.tracing.enabled", "false"),
-        new("observability.tracing.service_name"),
-        new("observability.tracing.sample_rate"),
-        new("observability.logging.level"),
-        new("observability.logging.enable_structured"),
-        new("observability.logging.log_raft_details"),
-
-        new("admin_api.enabled"),
-        new("admin_api.path_prefix", "/consensus", "pass the prefix to MapReplicatedState"),
-
-        new("events.enabled", "false"),
-        new("events.emit_leader_change"),
-        new("events.emit_node_events"),
-        new("events.emit_cluster_events"),
     ];
 }

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -26,6 +27,7 @@ internal sealed class PeerServer(
     NodeConfiguration configuration,
     NodeSecurity security,
     PeerPortGuard guard,
+    HealthMonitor health,
     GrpcTransport transport,
     IOptions<GrpcTransportOptions> options,
     IRequestSink sink,
@@ -84,11 +86,14 @@ internal sealed class PeerServer(
         builder.Services.AddSingleton(transport);
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton(sink);
+        builder.Services.AddSingleton(health);
+        builder.Services.AddSingleton<GrpcHealthService>();
         builder.Services.AddSingleton(clock);
         builder.Services.AddReplicatedStateGrpcTransport();
         WebApplication app = builder.Build();
         app.Use(next => context => guard.AnswerAsync(context, next));
         app.MapReplicatedStatePeers();
+        app.MapGrpcService<GrpcHealthService>();
         return app;
     }
 

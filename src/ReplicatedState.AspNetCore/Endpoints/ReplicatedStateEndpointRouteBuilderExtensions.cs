@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
+using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Status;
 
@@ -13,7 +15,7 @@ namespace Microsoft.AspNetCore.Builder;
 public static class ReplicatedStateEndpointRouteBuilderExtensions
 {
     /// <summary>
-    /// Maps <c>GET {prefix}/status</c>, <c>/health</c>, <c>/cluster/nodes</c>, <c>/cluster/status</c>, <c>/cluster/quorum</c> and
+    /// Maps <c>GET {prefix}/status</c>, <c>/health</c>, <c>/metrics</c>, <c>/cluster/…</c> and
     /// <c>/leader</c>, and the routes that add and remove nodes, transfer leadership and take snapshots. Peers and gRPC clients use a
     /// separate port, which needs no mapping.
     /// </summary>
@@ -21,17 +23,26 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
     /// As long as no authentication is set up, routes that change the cluster answer only callers on the node's own computer.
     /// </remarks>
     /// <param name="endpoints">The application.</param>
-    /// <param name="prefix">The path before the routes.</param>
+    /// <param name="prefix">The path before the routes. <c>admin_api.path_prefix</c> replaces the default.</param>
     /// <returns>The routes, for conventions such as <c>RequireAuthorization</c>.</returns>
     public static RouteGroupBuilder MapReplicatedState(this IEndpointRouteBuilder endpoints, string prefix = "/consensus")
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        RouteGroupBuilder group = endpoints.MapGroup(prefix);
+        LiveOptions options = endpoints.ServiceProvider.GetService<LiveOptions>()
+            ?? throw new InvalidOperationException("The application has no node: call AddReplicatedState first.");
+        RouteGroupBuilder group = endpoints.MapGroup(options.PrefixFor(prefix));
+        // The exporter is created here, so that it listens before the node starts.
+        group.MapGet("/metrics", endpoints.ServiceProvider.GetRequiredService<PrometheusExporter>().AnswerAsync)
+            .RequireRole(AccessRole.Viewer);
         group.MapGet("/status", StatusAsync).RequireRole(AccessRole.Viewer);
-        group.MapGet("/health", ReadinessAsync);
+        group.MapGet("/health", HealthAsync);
         group.MapGet("/health/ready", ReadinessAsync);
         group.MapGet("/health/live", LivenessAsync);
-        ClusterRoutes.Map(group);
+        if (options.Current.AdminApi.Enabled)
+            ClusterRoutes.Map(group);
+        else
+            group.MapGet("/health/detailed", static context =>
+                context.RequestServices.GetRequiredService<ReadRequests>().HealthAsync(context)).RequireRole(AccessRole.Viewer);
         ConsensusHeaders.AddTo(group);
         return group;
     }
@@ -46,13 +57,21 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
     }
 
     private static Task LivenessAsync(HttpContext context) =>
-        WriteAsync(context, context.RequestServices.GetRequiredService<NodeHealth>().LivenessFailure(), warning: null);
+        WriteAsync(context, context.RequestServices.GetRequiredService<HealthMonitor>().LivenessFailure(), warning: null);
 
-    private static Task ReadinessAsync(HttpContext context)
+    private static Task HealthAsync(HttpContext context)
     {
         if (context.Request.Query.ContainsKey("live"))
             return LivenessAsync(context);
-        NodeHealth health = context.RequestServices.GetRequiredService<NodeHealth>();
+        if (context.Request.Query.ContainsKey("ready"))
+            return ReadinessAsync(context);
+        HealthMonitor health = context.RequestServices.GetRequiredService<HealthMonitor>();
+        return WriteAsync(context, health.Failure(), health.Warning());
+    }
+
+    private static Task ReadinessAsync(HttpContext context)
+    {
+        HealthMonitor health = context.RequestServices.GetRequiredService<HealthMonitor>();
         return WriteAsync(context, health.ReadinessFailure(), health.Warning());
     }
 

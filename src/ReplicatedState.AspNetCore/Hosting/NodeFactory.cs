@@ -1,5 +1,7 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
@@ -18,9 +20,10 @@ internal static class NodeFactory
         ITransport transport,
         IScheduler scheduler,
         IClock clock,
+        IDisk disk,
+        IMeterFactory meters,
         ILoggerFactory loggers)
     {
-        IDisk disk = LocalDisk.ForThisSystem();
         return new ReplicatedNode(
             OptionsOf(configuration),
             new NodeServices
@@ -32,6 +35,7 @@ internal static class NodeFactory
                 Clock = clock,
                 Entropy = new SystemEntropy(),
                 Loggers = loggers,
+                Meter = meters.Create(StatusMetrics.MeterName),
             },
             [.. machines]);
     }
@@ -91,6 +95,11 @@ internal static class NodeFactory
                 LowSpaceBytes = options.Storage.LowSpace,
                 LowSpacePercent = options.Storage.LowSpacePercent,
                 ReserveBytes = options.Storage.Reserve,
+            },
+            Telemetry = new TelemetryOptions
+            {
+                Histograms = options.Observability.Metrics is { Enabled: true, EnableDetailedMetrics: true },
+                TraceSampleRate = options.Observability.Tracing.EffectiveRate,
             },
             Upgrade = new UpgradeOptions { AutoActivate = options.UpgradeAutoActivate ?? false },
             Advanced = new AdvancedOptions

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Reflection;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -14,6 +15,7 @@ using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.InProcess;
+using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Service;
 using ReplicatedState.AspNetCore.Status;
@@ -23,6 +25,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Grpc;
 
@@ -59,6 +62,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         AddEnvironment(builder.Configuration.Sources);
         bool development = builder.Environment.IsDevelopment();
         Action<ConsensusOptions>[] code = [configure ?? (static _ => { }), options => options.UpgradeAutoActivate ??= development];
+        builder.Configuration.Sources.Insert(0, new ServiceNameSource(() => new LiveOptions(builder.Configuration, code).Current));
         string contentRoot = builder.Environment.ContentRootPath;
         builder.Services.AddSingleton(static provider =>
             new TestIsolation(provider.GetService<IServer>(), Assembly.GetEntryAssembly()?.GetName().Name));
@@ -68,11 +72,13 @@ public static class ReplicatedStateApplicationBuilderExtensions
             contentRoot,
             isSetInCode: configure is not null));
         builder.Services.AddSingleton(static provider => provider.GetRequiredService<NodeConfigurationSource>().Read());
+        builder.Services.AddSingleton(provider => new LiveOptions(provider.GetRequiredService<IConfiguration>(), code));
         AddSecurity(builder.Services);
         AddNode(builder.Services);
         AddEndpoints(builder.Services);
         AddInProcessClient(builder.Services);
         AddHealth(builder.Services);
+        ObservabilityServices.AddTo(builder.Services);
         return new ReplicatedStateBuilder(builder.Services);
     }
 
@@ -107,6 +113,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
     private static void AddNode(IServiceCollection services)
     {
         services.TryAddSingleton<IClock, SystemClock>();
+        services.TryAddSingleton(static _ => LocalDisk.ForThisSystem());
         services.TryAddSingleton<IScheduler>(provider => new ThreadedScheduler(provider.GetRequiredService<IClock>()));
         services.AddReplicatedStateGrpcTransport();
         services.AddOptions<GrpcTransportOptions>().Configure<NodeConfiguration, NodeSecurity>(static (grpc, configuration, security) =>
@@ -131,6 +138,8 @@ public static class ReplicatedStateApplicationBuilderExtensions
             provider.GetRequiredService<ITransport>(),
             provider.GetRequiredService<IScheduler>(),
             provider.GetRequiredService<IClock>(),
+            provider.GetRequiredService<IDisk>(),
+            provider.GetRequiredService<IMeterFactory>(),
             provider.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton<IRequestSink>(static provider => provider.GetRequiredService<ReplicatedNode>());
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
@@ -178,6 +187,8 @@ public static class ReplicatedStateApplicationBuilderExtensions
             Endpoints = { configuration.Addresses.AdvertisedPeer },
         };
         NodeSecurity security = provider.GetRequiredService<NodeSecurity>();
+        LiveOptions live = provider.GetRequiredService<LiveOptions>();
+        options.TraceSampleRate = () => live.Current.Observability.Tracing.EffectiveRate;
         options.Connect = security.Connect;
         options.Security.ConnectionMaxAge = configuration.Options.Security.ConnectionMaxAge;
         options.Security.NodeProof = () => security.CallProof;
@@ -192,7 +203,10 @@ public static class ReplicatedStateApplicationBuilderExtensions
     private static void AddHealth(IServiceCollection services)
     {
         services.AddSingleton<NodeHealth>();
+        services.AddSingleton<HealthMonitor>();
+        services.AddHostedService(static provider => provider.GetRequiredService<HealthMonitor>());
         services.AddHealthChecks()
+            .AddCheck<DetailedCheck>("replicatedstate", tags: ["consensus"])
             .AddCheck<LivenessCheck>("replicatedstate_live", tags: ["live"])
             .AddCheck<ReadinessCheck>("replicatedstate_ready", tags: ["ready"]);
     }

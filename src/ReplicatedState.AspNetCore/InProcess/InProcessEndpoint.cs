@@ -25,6 +25,7 @@ internal sealed class InProcessEndpoint(string address, IRequestSink node, ICloc
             IdempotencyKey = request.IdempotencyKey,
             Consistency = request.Consistency,
             Caller = request.Caller ?? "anonymous",
+            TraceParent = request.TraceParent,
             InPages = request.InPages,
             Cursor = request.Cursor,
             Page = request.Page,

@@ -20,9 +20,9 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
             LogRefused(_logger, caller, address, context.Request.Method, path, context.Response.StatusCode);
     }
 
-    [LoggerMessage(22, LogLevel.Information, "{Caller} at {Address}: {Method} {Path} succeeded with status {Status}.")]
+    [LoggerMessage(122, LogLevel.Information, "{Caller} at {Address}: {Method} {Path} succeeded with status {Status}.")]
     private static partial void LogChanged(ILogger logger, string caller, string address, string method, string path, int status);
 
-    [LoggerMessage(23, LogLevel.Warning, "{Caller} at {Address}: {Method} {Path} was refused or failed with status {Status}.")]
+    [LoggerMessage(123, LogLevel.Warning, "{Caller} at {Address}: {Method} {Path} was refused or failed with status {Status}.")]
     private static partial void LogRefused(ILogger logger, string caller, string address, string method, string path, int status);
 }

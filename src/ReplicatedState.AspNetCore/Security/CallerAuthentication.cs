@@ -11,12 +11,12 @@ namespace ReplicatedState.AspNetCore.Security;
 /// <summary>
 /// Recognises callers, over HTTP and over gRPC, by an API key, a token, a certificate, or the application's own authentication.
 /// </summary>
-internal sealed class CallerAuthentication(NodeConfiguration configuration, NodeSecurity security, ReplicatedNode node)
+internal sealed class CallerAuthentication(NodeConfiguration configuration, LiveOptions live, NodeSecurity security, ReplicatedNode node)
 {
     private const string KeyHeader = "X-API-Key";
     private const string Bearer = "Bearer ";
-    private readonly (byte[] Hash, Caller Caller)[] _keys = KeysOf(configuration.Options.AdminApi);
     private readonly TokenValidator? _tokens = TokenValidator.Of(configuration.Options.AdminApi);
+    private KnownKeys? _keys;
 
     /// <summary>Whether callers must identify themselves.</summary>
     public bool IsRequired => configuration.Options.AdminApi.EnableAuth;
@@ -69,7 +69,7 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Node
     {
         byte[] hash = HashOf(credential);
         Caller? found = null;
-        foreach ((byte[] known, Caller caller) in _keys)
+        foreach ((byte[] known, Caller caller) in Keys())
         {
             // Compare with every key, so that the time doesn't tell which one is close.
             if (CryptographicOperations.FixedTimeEquals(known, hash))
@@ -110,7 +110,7 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Node
     }
 
     private AccessRole UserNamed(string name) =>
-        configuration.Options.AdminApi.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } known
+        live.Current.AdminApi.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } known
             ? RoleNamed(known.Role)
             : AccessRole.None;
 
@@ -128,15 +128,21 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Node
     /// <summary>The name of a role.</summary>
     public static string NameOf(AccessRole role) => role.ToString().ToLowerInvariant();
 
-    private static (byte[], Caller)[] KeysOf(AdminApiSection section)
+    /// <summary>The users' keys follow the configuration. <c>admin_api.api_key</c> doesn't: nodes prove themselves by it.</summary>
+    private (byte[], Caller)[] Keys()
     {
+        AdminApiSection section = live.Current.AdminApi;
+        if (_keys is { } known && known.Section == section)
+            return known.Keys;
         var keys = new List<(byte[], Caller)>();
-        if (section.ApiKey.Length > 0)
-            keys.Add((HashOf(section.ApiKey), new Caller("admin", AccessRole.Admin)));
+        if (configuration.Options.AdminApi.ApiKey is { Length: > 0 } admin)
+            keys.Add((HashOf(admin), new Caller("admin", AccessRole.Admin)));
         foreach (UserEntry user in section.Users.Where(static user => user.ApiKey.Length > 0))
             keys.Add((HashOf(user.ApiKey), new Caller(user.Name, RoleNamed(user.Role))));
-        return [.. keys];
+        return (_keys = new KnownKeys(section, [.. keys])).Keys;
     }
 
     private static byte[] HashOf(string key) => SHA256.HashData(Encoding.UTF8.GetBytes(key));
+
+    private sealed record KnownKeys(AdminApiSection Section, (byte[], Caller)[] Keys);
 }

@@ -1,7 +1,5 @@
-using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Security;
 
@@ -15,38 +13,33 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (security.Certificates is not { } certificates)
+        if (security.Certificates is null)
             return;
         using var timer = new PeriodicTimer(Interval, time);
         do
         {
-            CertificateSet current = certificates.Current;
-            Check(current.Own?.TargetCertificate, "security.cert_file");
-            foreach (X509Certificate2 authority in current.Authorities ?? [])
-                Check(authority, "security.ca_file");
+            foreach ((string key, string subject, DateTimeOffset at) in security.Expiries())
+                Check(key, subject, at - time.GetUtcNow());
         }
         while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false));
     }
 
-    private void Check(X509Certificate2? certificate, string key)
+    private void Check(string key, string subject, TimeSpan left)
     {
-        if (certificate is null)
-            return;
-        TimeSpan left = certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime;
         if (left < TimeSpan.Zero)
-            LogExpired(logger, certificate.Subject, key);
+            LogExpired(logger, subject, key);
         else if (left < Notice)
-            LogExpires(logger, certificate.Subject, key, (int)left.TotalDays);
+            LogExpires(logger, subject, key, (int)left.TotalDays);
     }
 
     [LoggerMessage(
-        24,
+        124,
         LogLevel.Warning,
         "The certificate '{Subject}' ({Key}) expires in {Days} days. Renew it; the node reads the changed file by itself.")]
     private static partial void LogExpires(ILogger logger, string subject, string key, int days);
 
     [LoggerMessage(
-        25,
+        125,
         LogLevel.Error,
         "The certificate '{Subject}' ({Key}) has expired, so others refuse this node. "
         + "Renew it; the node reads the changed file by itself.")]

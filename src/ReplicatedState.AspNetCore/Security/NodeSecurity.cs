@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
@@ -66,6 +67,20 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     /// <summary>The proof that this node sends with the calls that it passes on.</summary>
     public KeyValuePair<string, string> CallProof => new(NodeToken.Header, _calls.Prove(Calling));
 
+    /// <summary>When each certificate in use expires, with the key that names its file.</summary>
+    public IEnumerable<(string Key, string Subject, DateTimeOffset At)> Expiries()
+    {
+        CertificateSet? current = Certificates?.Current;
+        if (current?.Own is { } own)
+        {
+            foreach (X509Certificate2 certificate in own.IntermediateCertificates.Prepend(own.TargetCertificate))
+                yield return ("security.cert_file", certificate.Subject, certificate.NotAfter.ToUniversalTime());
+        }
+
+        foreach (X509Certificate2 authority in current?.Authorities ?? [])
+            yield return ("security.ca_file", authority.Subject, authority.NotAfter.ToUniversalTime());
+    }
+
     /// <inheritdoc/>
     public NodeConnector Connect() => new(_tls, _options.Rollout);
 
@@ -133,7 +148,7 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         : null;
 
     [LoggerMessage(
-        20,
+        120,
         LogLevel.Warning,
         "The changed certificate files can't be used, so the node keeps the certificates from before: {Problem} "
         + "It tries again at each new connection.")]

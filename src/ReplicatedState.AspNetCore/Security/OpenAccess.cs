@@ -18,7 +18,7 @@ internal sealed partial class OpenAccess(ILogger<OpenAccess> logger)
     }
 
     [LoggerMessage(
-        26,
+        126,
         LogLevel.Warning,
         "The caller at {Address} is served without authentication, as every program that reaches this node: set admin_api.enable_auth, or "
         + "keep the network private. This warning is logged once.")]

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Grpc.Clients;
 
@@ -45,13 +46,17 @@ internal sealed partial class PeerPortGuard(
             if (security.AnswerProof is { } own)
                 context.Response.Headers[NodeToken.Header] = own;
         }
-        else if (!await AdmitAsync(context).ConfigureAwait(false))
+        else if (!IsProbe(context) && !await AdmitAsync(context).ConfigureAwait(false))
         {
             return;
         }
 
         await next(context).ConfigureAwait(false);
     }
+
+    /// <summary>Probes need no credentials, as over HTTP.</summary>
+    private static bool IsProbe(HttpContext context) =>
+        context.Request.Path.Value?.StartsWith(GrpcHealthService.Path, StringComparison.Ordinal) == true;
 
     private string? RefusalOf(HttpContext context, ConnectionIdentity? connection)
     {
@@ -118,6 +123,6 @@ internal sealed partial class PeerPortGuard(
     }
 
     [LoggerMessage(
-        21, LogLevel.Warning, "Refused a caller at {Address}: {Reason} Further refusals there are logged at most once a minute.")]
+        121, LogLevel.Warning, "Refused a caller at {Address}: {Reason} Further refusals there are logged at most once a minute.")]
     private static partial void LogRefused(ILogger logger, string address, string reason);
 }

@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Service;
@@ -18,12 +20,17 @@ internal sealed class ClusterFeed : IHostedService
     private readonly Lock _gate = new();
     private readonly List<Channel<LeadershipInfo>> _ofLeadership = [];
     private readonly List<Channel<IReadOnlyList<NodeInfo>>> _ofMembers = [];
+    private readonly List<Channel<ConsensusEvent>> _ofEvents = [];
 
-    public ClusterFeed(ReplicatedNode node, ClusterReader cluster)
+    public ClusterFeed(ReplicatedNode node, ClusterReader cluster, HealthMonitor health, NodeConfiguration configuration, LiveOptions live)
     {
         _cluster = cluster;
+        var events = new ClusterEvents(live, change => Tell(_ofEvents, () => change));
         node.OnLeadershipChanged = group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.Status, group));
+        node.OnLeadershipChanged += _ => events.OnChanged(() => node.Status);
         node.OnRecordsChanged = () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
+        node.OnRecordsChanged += () => events.OnChanged(() => node.Status);
+        health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
     }
 
     /// <inheritdoc/>
@@ -63,6 +70,10 @@ internal sealed class ClusterFeed : IHostedService
         }
     }
 
+    /// <summary>The events from here on.</summary>
+    public IAsyncEnumerable<ConsensusEvent> EventsAsync(CancellationToken cancellationToken) =>
+        ReadAsync(_ofEvents, present: null, cancellationToken);
+
     private static bool IsSame(LeadershipInfo last, LeadershipInfo next) =>
         last.Group == next.Group && last.Term == next.Term && last.LeaderId == next.LeaderId && last.CurrentRole == next.CurrentRole
         && last.IsLeader == next.IsLeader;
@@ -81,23 +92,22 @@ internal sealed class ClusterFeed : IHostedService
 
     /// <summary>Reads the present state after the reader was added, so that no change is missed in between.</summary>
     private async IAsyncEnumerable<T> ReadAsync<T>(
-        List<Channel<T>> readers, Func<T> present, [EnumeratorCancellation] CancellationToken cancellationToken)
+        List<Channel<T>> readers, Func<T>? present, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var channel = Channel.CreateBounded<T>(new BoundedChannelOptions(BehindMax)
         {
             FullMode = BoundedChannelFullMode.DropOldest,
             SingleReader = true,
         });
-        T first;
         lock (_gate)
         {
-            first = present();
+            if (present is not null)
+                channel.Writer.TryWrite(present());
             readers.Add(channel);
         }
 
         try
         {
-            yield return first;
             await foreach (T change in channel.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
                 yield return change;
         }

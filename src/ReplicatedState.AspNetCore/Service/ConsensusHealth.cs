@@ -11,6 +11,9 @@ public sealed class ConsensusHealth
     /// </summary>
     public required string Status { get; init; }
 
+    /// <summary>Why the node is unhealthy; null if it isn't.</summary>
+    public string? Error { get; init; }
+
     /// <summary>Whether the node leads.</summary>
     public bool Leader { get; init; }
 

@@ -17,6 +17,6 @@ internal sealed record ConsensusParts(
     ClusterReader Cluster,
     ClusterChanges Changes,
     StatsReporter Stats,
-    NodeHealth Health,
+    HealthMonitor Health,
     HealthReporter HealthReporter,
     ClusterFeed Feed);

@@ -124,6 +124,10 @@ internal sealed class ConsensusService(ConsensusParts parts, string? group) : IC
     public IAsyncEnumerable<IReadOnlyList<NodeInfo>> WatchMembershipAsync(CancellationToken cancellationToken = default) =>
         parts.Feed.MembersAsync(cancellationToken);
 
+    /// <inheritdoc/>
+    public IAsyncEnumerable<ConsensusEvent> WatchEventsAsync(CancellationToken cancellationToken = default) =>
+        parts.Feed.EventsAsync(cancellationToken);
+
     private (JsonCalls Calls, IStateMachineChannel Channel) Machine()
     {
         MachineRegistration machine = parts.Machines.Find(group);

@@ -113,4 +113,11 @@ public interface IConsensusService
     /// </summary>
     /// <param name="cancellationToken">Ends the sequence.</param>
     IAsyncEnumerable<IReadOnlyList<NodeInfo>> WatchMembershipAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>
+    /// Returns the events of all groups from the start of the enumeration on, as far as <c>events.*</c> selects them. A reader that is more
+    /// than 256 events behind misses the oldest ones.
+    /// </summary>
+    /// <param name="cancellationToken">Ends the sequence.</param>
+    IAsyncEnumerable<ConsensusEvent> WatchEventsAsync(CancellationToken cancellationToken = default);
 }

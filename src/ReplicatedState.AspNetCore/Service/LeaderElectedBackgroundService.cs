@@ -96,7 +96,7 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
     }
 
     [LoggerMessage(
-        1,
+        110,
         LogLevel.Error,
         "{Service} failed as the leader of term {Term}. If this node still leads in {Seconds} s, the service begins again.")]
     private partial void LogFailed(Exception failure, string service, ulong term, double seconds);

@@ -5,26 +5,26 @@ using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.AspNetCore.Status;
 
-/// <summary>Explains the health of this node by single checks. <see cref="NodeHealth"/> decides whether it can take calls.</summary>
-internal sealed class HealthReporter(ReplicatedNode node, NodeHealth health, IClock clock)
+/// <summary>Explains the health of this node by single checks. <see cref="HealthMonitor"/> decides whether it can take calls.</summary>
+internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, IClock clock)
 {
     /// <summary>Checks the node.</summary>
     public ConsensusHealth Report()
     {
         NodeStatus status = node.Status;
         GroupStatus? main = GroupSelection.Main(status.Groups);
-        string? notReady = health.ReadinessFailure();
+        string? notReady = health.Failure();
         DateTimeOffset now = DateTimeOffset.FromUnixTimeMilliseconds(clock.WallMs);
         int active = status.Members.Count(static member => member.IsConnected);
         bool hasQuorum = main is not null && GroupSelection.HasQuorum(main);
         ConsensusHealthCheck[] checks =
         [
             Check("raft_node", $"the node is {GroupSelection.Lower(status.State)}", status.State == NodeState.Running
-                ? status.WaitReason
+                ? health.LoopStall(status) ?? status.WaitReason
                 : status.Failure?.Sentence ?? status.WaitReason ?? "The node doesn't take part in a cluster."),
             Check("leader", $"'{main?.LeaderName}' leads", main?.LeaderName is null ? "No leader is known." : null),
             Check("quorum", "a majority of the voters can commit", hasQuorum ? null : "No majority of the voters is known to be there."),
-            Check("storage", "the data directory takes writes", status.LowSpace),
+            Check("storage", "the data directory takes writes", health.DiskStall(status) ?? status.LowSpace),
             Check("transport", $"{active} of {status.Members.Count} members are connected", DisconnectedOf(status)),
             Check("replication", "committed entries are applied", LagOf(status)),
             Check("machines", "all machines answer", TroubleOf(status)),
@@ -34,6 +34,7 @@ internal sealed class HealthReporter(ReplicatedNode node, NodeHealth health, ICl
         {
             Healthy = notReady is null,
             Status = notReady is not null ? "unhealthy" : isSound ? "healthy" : "degraded",
+            Error = notReady,
             Leader = ClusterLeads(status, main),
             HasQuorum = hasQuorum,
             TotalNodes = status.Members.Count,

@@ -9,7 +9,8 @@ namespace ReplicatedState.AspNetCore.Status;
 /// <summary>Describes this node and one of its groups in numbers.</summary>
 internal sealed class StatsReporter(NodeConfiguration configuration, IClock clock)
 {
-    private static readonly string Release =
+    /// <summary>The version of the library.</summary>
+    public static readonly string Release =
         typeof(StatsReporter).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0]
         ?? "";
 

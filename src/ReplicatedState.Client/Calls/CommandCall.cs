@@ -60,6 +60,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
             AcknowledgedUpTo = _slot.Session?.AcknowledgedUpTo ?? 0,
             IdempotencyKey = _key,
             Caller = _caller,
+            TraceParent = TraceParent,
             Payload = _request!.Written,
             Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
         },

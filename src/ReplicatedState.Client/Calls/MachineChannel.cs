@@ -29,6 +29,7 @@ internal sealed class MachineChannel(
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReplyBuffer> CommandAsync(RequestBuffer request, CancellationToken cancellationToken)
     {
+        using CallSpan span = CallSpan.Start(environment.Options, "command", route.Machine);
         CommandCall? call = null;
         AttemptOutcome outcome = default;
         try
@@ -36,6 +37,7 @@ internal sealed class MachineChannel(
             Admit(request, cancellationToken);
             call = route.Commands.Rent();
             call.Begin(request, key, seen, caller);
+            call.TraceParent = span.TraceParent;
 
             // The first attempt is inlined: a separate asynchronous method would allocate an object for every call, even with pooling.
             await call.PrepareAsync(cancellationToken).ConfigureAwait(false);
@@ -44,6 +46,10 @@ internal sealed class MachineChannel(
             return outcome.RetryAfter is null
                 ? Result(outcome)
                 : Result(await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception error) when (span.Note(error))
+        {
+            throw;
         }
         finally
         {
@@ -57,6 +63,7 @@ internal sealed class MachineChannel(
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
     {
+        using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
         QueryCall? call = null;
         AttemptOutcome outcome = default;
         try
@@ -64,11 +71,16 @@ internal sealed class MachineChannel(
             Admit(request, cancellationToken);
             call = route.Queries.Rent();
             call.Begin(request, consistency, seen);
+            call.TraceParent = span.TraceParent;
             IClientEndpoint endpoint = call.Target;
             outcome = call.Evaluate(await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false), endpoint);
             return outcome.RetryAfter is null
                 ? Result(outcome)
                 : Result(await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false));
+        }
+        catch (Exception error) when (span.Note(error))
+        {
+            throw;
         }
         finally
         {

@@ -46,12 +46,16 @@ internal static class PagedCall
         using (request)
         {
             environment.Admit(request, cancellationToken);
-            var call = new QueryCall(environment, route) { InPages = true };
+            using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
+            var call = new QueryCall(environment, route) { InPages = true, TraceParent = span.TraceParent };
             call.Begin(request, consistency, seen);
             AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
             if (outcome.RetryAfter is not null)
                 outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
-            return outcome.Error is { } error ? throw error : (outcome.Reply, call.AnsweredBy!);
+            if (outcome.Error is not { } error)
+                return (outcome.Reply, call.AnsweredBy!);
+            span.Note(error);
+            throw error;
         }
     }
 }

@@ -46,6 +46,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
             Machine = route.Machine,
             Consistency = _consistency,
             InPages = InPages,
+            TraceParent = TraceParent,
             Payload = _request!.Written,
             Timeout = Environment.Options.AttemptTimeout < Remaining ? Environment.Options.AttemptTimeout : Remaining,
         },

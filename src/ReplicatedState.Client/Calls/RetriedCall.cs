@@ -34,6 +34,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>The node that returned the result; null before.</summary>
     public IClientEndpoint? AnsweredBy { get; private set; }
 
+    /// <summary>The trace context that every attempt carries; null for none.</summary>
+    public string? TraceParent { get; set; }
+
     /// <summary>The node for the next attempt.</summary>
     public IClientEndpoint Target => Preferred.Current;
 

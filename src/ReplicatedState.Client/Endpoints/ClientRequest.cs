@@ -40,6 +40,9 @@ public readonly struct ClientRequest
     /// <summary>Commands: the caller on whose behalf a node passes the command on; null for the client itself.</summary>
     public string? Caller { get; init; }
 
+    /// <summary>Commands and queries: the caller's trace context, as in the W3C header <c>traceparent</c>; null for none.</summary>
+    public string? TraceParent { get; init; }
+
     /// <summary>
     /// The encoded command or query. The endpoint reads it before <see cref="IClientEndpoint.SendAsync"/> returns, and not afterwards.
     /// </summary>

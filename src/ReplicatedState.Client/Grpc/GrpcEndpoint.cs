@@ -182,12 +182,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         return builder.AddTimeout(options.ConnectTimeout > least ? options.ConnectTimeout : least).Build();
     }
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The stream to {Address} is open.")]
+    [LoggerMessage(80, LogLevel.Debug, "The stream to {Address} is open.")]
     private static partial void LogOpened(ILogger logger, string address);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The stream to {Address} could not be opened: {Reason}")]
+    [LoggerMessage(81, LogLevel.Debug, "The stream to {Address} could not be opened: {Reason}")]
     private static partial void LogNotOpened(ILogger logger, string address, string reason);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The stream to {Address} ended: {Reason}")]
+    [LoggerMessage(82, LogLevel.Debug, "The stream to {Address} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, string address, string reason);
 }

@@ -28,7 +28,8 @@ internal static class ClientRequestCodec
         + ProtoWriter.SizeOfField(request.InPages ? 1UL : 0)
         + ProtoWriter.SizeOfHighField(request.Cursor)
         + ProtoWriter.SizeOfHighField(request.Page)
-        + ProtoWriter.SizeOfHighField(request.Caller);
+        + ProtoWriter.SizeOfHighField(request.Caller)
+        + ProtoWriter.SizeOfHighField(request.TraceParent);
 
     /// <summary>Writes the message. Takes exactly the bytes that <see cref="Measure"/> returns.</summary>
     public static void Write(ref ProtoWriter writer, ulong id, in ClientRequest request)
@@ -51,6 +52,7 @@ internal static class ClientRequestCodec
         writer.Field(16, request.Cursor);
         writer.Field(17, request.Page);
         writer.Field(18, request.Caller);
+        writer.Field(19, request.TraceParent);
     }
 
     private static ulong TimeoutMs(TimeSpan timeout) =>

@@ -24,6 +24,7 @@ internal ref struct ClientRequestFields
     public ulong Cursor;
     public ulong Page;
     public ReadOnlySpan<byte> Caller;
+    public ReadOnlySpan<byte> TraceParent;
 
     /// <summary>Parses a message. If a field occurs twice, the last one counts. Unknown fields are skipped.</summary>
     /// <exception cref="InvalidDataException">The bytes are no valid message.</exception>
@@ -89,6 +90,9 @@ internal ref struct ClientRequestFields
                     break;
                 case 18:
                     fields.Caller = reader.Bytes();
+                    break;
+                case 19:
+                    fields.TraceParent = reader.Bytes();
                     break;
                 default:
                     reader.Skip();

@@ -6,6 +6,7 @@ using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -42,13 +43,18 @@ internal sealed class GroupParts
             boot,
             log,
             new CoreRandom(services.Entropy.DrawUInt64()),
-            node.Log.NewTraceSink());
+            services.Transitions);
         Log = log;
         Storage = new GroupStorage(services.Storage, shard, group.Id, mail);
         Reports = new MemberReports(2L * raft.ElectionTimeoutMaxMs);
         CatchingUp = new CatchingUp(2L * raft.HeartbeatIntervalMs);
 
-        Completions = new Completions(group.Id, node, view, services.Admission);
+        var calls = new CallTelemetry(node, services.Metrics, group.Name);
+        Telemetry = new EntryTelemetry(
+            Core, new EntryLatencies(services.Metrics, group.Name, view, node.Clock), new EntryTraces(node, Core, view, calls));
+        Elections = new ElectionCount(us => services.Metrics.Election.Record(us, NodeMetrics.Group(group.Name)));
+
+        Completions = new Completions(group.Id, node, view, services.Admission, calls);
         var waiters = new ProposalWaiters(Completions);
         var pendingWatches = new PendingWatches(Completions);
         Reads = new PendingReads(node, group.Id, Completions);
@@ -74,7 +80,8 @@ internal sealed class GroupParts
             new CommandLimit(node, services.Handshake),
             Payloads,
             waiters,
-            Completions);
+            Completions,
+            Telemetry);
 
         var own = new OwnHashes(Machine);
         var states = new HashComparison(node.Identity.RaftId);
@@ -104,7 +111,8 @@ internal sealed class GroupParts
             compaction,
             services.Snapshots,
             Storage,
-            mail);
+            mail,
+            services.Metrics);
         Installation = new SnapshotInstallation(
             node,
             group,
@@ -147,7 +155,9 @@ internal sealed class GroupParts
             Encoding,
             Time,
             Completions.Statistics,
-            Elections);
+            Elections,
+            waiters,
+            backlog);
     }
 
     public RaftCore Core { get; }
@@ -211,7 +221,9 @@ internal sealed class GroupParts
 
     public OperatorRequests Operators { get; }
 
-    public ElectionCount Elections { get; } = new();
+    public ElectionCount Elections { get; }
+
+    public EntryTelemetry Telemetry { get; }
 
     public StatusReport Status { get; }
 }

@@ -78,6 +78,7 @@ internal sealed class GroupReplica
         if (message.Kind == MessageKind.HeartbeatResponse)
             Parts.Comparison.OnClaim(message);
         _core.Step(message);
+        Parts.Telemetry.OnStepped(message);
         if (message.From == _core.Status.Leader)
             Parts.CatchingUp.Hear(message, _core.Clock.MonotonicMs);
     }
@@ -139,13 +140,18 @@ internal sealed class GroupReplica
     /// <summary>
     /// Last step of a turn. No encoded message refers to the log's entries any more, so the log may release those that it needn't keep.
     /// </summary>
-    public void EndTurn() => Parts.Log.Trim(_services.Memory.IsTight);
+    public void EndTurn()
+    {
+        Parts.Log.Trim(_services.Memory.IsTight);
+        Parts.Telemetry.OnApplied(Parts.Machine.Applied);
+    }
 
     /// <summary>An operation is durable.</summary>
     public void OnPersisted(ulong token, ulong attestedLast)
     {
         Parts.Log.OnWritten(token, attestedLast);
         _core.OnPersisted(token);
+        Parts.Telemetry.OnPersisted();
         if (Parts.Installation.OnPersisted(token))
             Publish();
     }
@@ -247,7 +253,11 @@ internal sealed class GroupReplica
         }
 
         if (effects.ApplyThrough > effects.ApplyAfter)
+        {
             Parts.Apply.Extend(effects.ApplyThrough);
+            Parts.Telemetry.OnCommitted(effects.ApplyThrough);
+        }
+
         foreach (ConfirmedRead read in effects.Reads)
             Parts.Reads.OnConfirmed(read);
         foreach (ReadContext failed in effects.ReadsFailed)
@@ -266,7 +276,8 @@ internal sealed class GroupReplica
     {
         bool leads = state.Role == RaftRole.Leader;
         long nowMs = _core.Clock.MonotonicMs;
-        Parts.Elections.OnSoftState(state);
+        Parts.Elections.OnSoftState(state, nowMs);
+        Parts.Telemetry.OnLeaderChanged();
         Parts.Reports.Clear();
         Parts.Succession.OnLeaderChanged(nowMs);
         Parts.Comparison.Clear();

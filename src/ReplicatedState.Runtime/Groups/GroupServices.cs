@@ -9,6 +9,7 @@ using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -18,6 +19,10 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed record GroupServices
 {
     public required NodeContext Node { get; init; }
+
+    public required NodeMetrics Metrics { get; init; }
+
+    public required TransitionLog Transitions { get; init; }
 
     public required ClusterView View { get; init; }
 

@@ -24,7 +24,9 @@ internal sealed class StatusReport(
     EncodingAgreement encoding,
     LogTime time,
     CallStatistics calls,
-    ElectionCount elections)
+    ElectionCount elections,
+    ProposalWaiters waiters,
+    SnapshotBacklog backlog)
 {
     private const string LostEntriesSentence =
         "Its disk holds less than it acknowledged: restored from a backup, or synced writes were lost. "
@@ -75,6 +77,13 @@ internal sealed class StatusReport(
             HasCaughtUp = machine.IsFilled && catchingUp.HasCaughtUp,
             LastTerm = status.Last.Term,
             Activity = DescribeActivity(),
+            Sessions = position.Counts.Sessions,
+            IdempotencyKeys = position.Counts.Keys,
+            Timers = position.Counts.Timers,
+            PendingProposals = waiters.Count,
+            StateBytes = backlog.SnapshotBytes,
+            ClockSkewMs = time.SkewOf(node.Identity.RaftId),
+            WrittenAtMs = node.Clock.MonotonicMs,
         };
     }
 
@@ -90,6 +99,7 @@ internal sealed class StatusReport(
             ErrorRate = rates.ErrorRate,
             Elections = elections.Won,
             ElectionsFailed = elections.Lost,
+            LeaderChanges = elections.LeaderChanges,
             Snapshots = capture.Taken,
         };
     }
@@ -112,6 +122,7 @@ internal sealed class StatusReport(
                 progress.State,
                 progress.RecentlyActive || reports.IsAround(member, nowMs))
             {
+                ClockSkewMs = time.SkewOf(member),
                 SilenceMs = reports.SilenceOf(member, nowMs),
                 Refusal = progress.HasLostEntries ? LostEntriesSentence : reports.RefusalOf(member, nowMs),
                 Distrust = reports.Of(member) is { Distrust: { Length: > 0 } distrust } ? distrust : null,

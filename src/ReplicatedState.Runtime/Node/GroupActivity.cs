@@ -28,6 +28,9 @@ public sealed class GroupActivity
     /// <summary>Elections that this node has begun and not won.</summary>
     public long ElectionsFailed { get; init; }
 
+    /// <summary>How often this node has seen another node than before become the leader.</summary>
+    public long LeaderChanges { get; init; }
+
     /// <summary>Snapshots of its own state that this node has written.</summary>
     public long Snapshots { get; init; }
 }

@@ -114,6 +114,27 @@ public sealed record GroupStatus(
 
     /// <summary>Why no snapshot of the state can be taken, so that the log grows; null while snapshots work.</summary>
     public SnapshotTrouble? SnapshotTrouble { get; init; }
+
+    /// <summary>Open client sessions.</summary>
+    public int Sessions { get; init; }
+
+    /// <summary>Idempotency keys whose replies are kept.</summary>
+    public int IdempotencyKeys { get; init; }
+
+    /// <summary>Scheduled commands that haven't fired.</summary>
+    public int Timers { get; init; }
+
+    /// <summary>Calls whose entries this node has appended and not applied yet.</summary>
+    public int PendingProposals { get; init; }
+
+    /// <summary>The size of the encoded state at the newest snapshot; 0 if there is none.</summary>
+    public long StateBytes { get; init; }
+
+    /// <summary>By how many milliseconds this node's wall clock is ahead of the voters' median; null unless it leads.</summary>
+    public long? ClockSkewMs { get; init; }
+
+    /// <summary>When the shard wrote this status, by the monotonic clock. It does so at every tick.</summary>
+    internal long WrittenAtMs { get; init; }
 }
 
 /// <summary>How a leader sees one other member.</summary>
@@ -133,4 +154,7 @@ public sealed record PeerStatus(RaftId Id, string? Name, ulong Match, ulong Next
 
     /// <summary>Why its state isn't trusted, in its own words; null if it is, as far as the leader knows.</summary>
     public string? Distrust { get; init; }
+
+    /// <summary>By how many milliseconds its wall clock is ahead of the voters' median; null if that isn't known.</summary>
+    public long? ClockSkewMs { get; init; }
 }

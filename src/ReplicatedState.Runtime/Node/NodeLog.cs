@@ -27,7 +27,7 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(6, LogLevel.Information, "Group {Group} ({GroupName}): snapshot at {Index} from {From} installed")]
     public partial void SnapshotInstalled(GroupId group, string groupName, ulong index, RaftId from);
 
-    [LoggerMessage(7, LogLevel.Information, "Group {Group} ({GroupName}): log compacted up to {Base}, snapshot at {Index}")]
+    [LoggerMessage(7, LogLevel.Debug, "Group {Group} ({GroupName}): log compacted up to {Base}, snapshot at {Index}")]
     public partial void LogCompacted(GroupId group, string groupName, ulong @base, ulong index);
 
     [LoggerMessage(8, LogLevel.Critical, "The node stops: {Sentence}")]
@@ -59,9 +59,6 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(14, LogLevel.Warning, "Snapshot transfer of group {Group} with {Node}: {Sentence}")]
     public partial void TransferTrouble(GroupId group, RaftId node, string sentence);
-
-    [LoggerMessage(15, LogLevel.Debug, "{Transition}")]
-    public partial void Transition(Transition transition);
 
     [LoggerMessage(16, LogLevel.Information, "Node {Name} has stopped")]
     public partial void Stopped(string name);
@@ -134,11 +131,7 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(44, LogLevel.Warning, "Group {Group} ({GroupName}): verdict on the hash of '{Member}' at {Index}: {Verdict}")]
     public partial void Judged(GroupId group, string groupName, string member, VerdictKind verdict, ulong index);
 
-    /// <summary>Logs the transitions of a core; null if the log level doesn't include them.</summary>
-    public ITraceSink? NewTraceSink() => _logger.IsEnabled(LogLevel.Debug) ? new TransitionLog(this) : null;
-
-    private sealed class TransitionLog(NodeLog log) : ITraceSink
-    {
-        public void OnTransition(in Transition transition) => log.Transition(transition);
-    }
+    [LoggerMessage(
+        48, LogLevel.Warning, "Group {GroupName}: a listener for spans threw, so traces are incomplete. This warning is logged once")]
+    public partial void TraceListenerFailed(Exception failure, string groupName);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
@@ -28,4 +29,7 @@ public sealed record NodeServices
 
     /// <summary>Creates the log for the node's messages to its operator.</summary>
     public required ILoggerFactory Loggers { get; init; }
+
+    /// <summary>The meter for durations, batch sizes and errors; null for none. The node doesn't dispose it.</summary>
+    public Meter? Meter { get; init; }
 }

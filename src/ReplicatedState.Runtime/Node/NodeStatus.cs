@@ -66,6 +66,21 @@ public sealed record NodeStatus(
 
     /// <summary>The memory of their pages in bytes, including results that are still being built.</summary>
     public long OpenResultBytes { get; init; }
+
+    /// <summary>The bytes that count against <c>advanced.max_memory_usage</c>.</summary>
+    public long MemoryBytes { get; init; }
+
+    /// <summary>The free bytes below which the node takes no writes; 0 if space isn't checked.</summary>
+    public long LowSpaceBytes { get; init; }
+
+    /// <summary>Writes to the log that wait for the next sync.</summary>
+    public int PendingWrites { get; init; }
+
+    /// <summary>For how many milliseconds the present write to the log has waited for the disk; 0 if there is none.</summary>
+    public long DiskWaitMs { get; init; }
+
+    /// <summary>For how many milliseconds a group's tick is overdue, because its thread is blocked; 0 if none is.</summary>
+    public long StalledMs { get; init; }
 }
 
 /// <summary>One member of the cluster as a node sees it.</summary>
@@ -88,4 +103,7 @@ public sealed record MemberStatus(string Name, Consensus.RaftId Id, string PeerA
 
     /// <summary>Why the asked node has no stream to it, as a message; null if it has one.</summary>
     public string? Trouble { get; init; }
+
+    /// <summary>How often the asked node has opened its stream to it again.</summary>
+    public long Reconnects { get; init; }
 }

@@ -45,6 +45,9 @@ public sealed record NodeOptions
     /// <summary>The <c>advanced.*</c> keys.</summary>
     public AdvancedOptions Advanced { get; init; } = new();
 
+    /// <summary>The <c>observability.*</c> keys.</summary>
+    public TelemetryOptions Telemetry { get; init; } = new();
+
     /// <summary>
     /// The number of threads that run consensus and state machines, at most 64. 0, the default: half the number of processors, and at least
     /// one.
@@ -64,7 +67,7 @@ public sealed record NodeOptions
 
     /// <summary>
     /// Returns these options with those values of <paramref name="wanted"/> that a running node can take over: when snapshots are taken,
-    /// how much of the log is kept, how entries are batched, the rate of snapshots, and all of <see cref="Advanced"/>.
+    /// how much of the log is kept, how entries are batched, the rate of snapshots, <see cref="Advanced"/> and <see cref="Telemetry"/>.
     /// </summary>
     public NodeOptions Adjust(NodeOptions wanted)
     {
@@ -81,6 +84,7 @@ public sealed record NodeOptions
             },
             Transport = Transport with { SnapshotBytesPerSecond = wanted.Transport.SnapshotBytesPerSecond },
             Advanced = wanted.Advanced,
+            Telemetry = wanted.Telemetry,
         };
     }
 

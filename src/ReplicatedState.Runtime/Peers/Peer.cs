@@ -16,6 +16,7 @@ internal sealed class Peer : IDisposable
     private string? _refusal;
     private ulong _id;
     private long _downSinceMs;
+    private long _connects;
     private bool _disposed;
 
     public Peer(string name, string address, RaftId id, long nowMs)
@@ -64,6 +65,16 @@ internal sealed class Peer : IDisposable
 
     /// <summary>Whether the node has been dialled for this long without an answer.</summary>
     public bool IsSilent(long nowMs, long forMs = SilenceMs) => !IsConnected && nowMs - Volatile.Read(ref _downSinceMs) >= forMs;
+
+    /// <summary>How often the control stream was opened after the first time.</summary>
+    public long Reconnects => Math.Max(0, Volatile.Read(ref _connects) - 1);
+
+    /// <summary>Records that the control stream is open.</summary>
+    public void IsUp(Greeting greeting)
+    {
+        Interlocked.Increment(ref _connects);
+        Greeting = greeting;
+    }
 
     /// <summary>Records why the control stream can't be opened.</summary>
     public void IsMissed(string why) => Volatile.Write(ref _trouble, why);

@@ -44,7 +44,7 @@ internal sealed class PeerDialler(
         if (lane == Lane.Control)
         {
             handshake.Refusals.Forget(peer.Name);
-            peer.Greeting = answer;
+            peer.IsUp(answer);
             handshake.Remember(answer);
             supervisor.CheckNow();
         }

@@ -5,6 +5,7 @@ using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Persistence;
 
@@ -18,7 +19,9 @@ namespace ReplicatedState.Runtime.Persistence;
 /// </remarks>
 internal sealed class StorageWorker : ISpinningActor
 {
+    private const long Idle = long.MaxValue;
     private readonly NodeContext _node;
+    private readonly NodeMetrics _metrics;
     private readonly ILogStore _store;
     private readonly AdmissionLimit _admission;
     private readonly Dictionary<GroupId, (ulong Term, RaftId Vote)> _votes = [];
@@ -28,12 +31,14 @@ internal sealed class StorageWorker : ISpinningActor
     private readonly int _batchMax;
     private readonly long _batchDelayMaxUs;
     private IWakeHandle? _wake;
+    private long _writingSinceUs = Idle;
     private bool _maintaining;
     private bool _isMaintenanceDue;
 
-    public StorageWorker(NodeContext node, ILogStore store, PeerSender sender, AdmissionLimit admission)
+    public StorageWorker(NodeContext node, ILogStore store, PeerSender sender, AdmissionLimit admission, NodeMetrics metrics)
     {
         _node = node;
+        _metrics = metrics;
         _store = store;
         _admission = admission;
         _frames = sender.NewAssembler();
@@ -53,6 +58,12 @@ internal sealed class StorageWorker : ISpinningActor
 
     /// <summary>Operations written so far.</summary>
     public long Operations { get; private set; }
+
+    /// <summary>Requests that wait for the next batch. Any thread.</summary>
+    public int Waiting => _mailbox.Count;
+
+    /// <summary>For how many milliseconds the present batch has waited for the disk; 0 if there is none. Any thread.</summary>
+    public long WritingMs => Math.Max(0, _node.Clock.MonotonicUs - Volatile.Read(ref _writingSinceUs)) / 1000;
 
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
@@ -97,6 +108,7 @@ internal sealed class StorageWorker : ISpinningActor
         }
         catch (Exception failure)
         {
+            _metrics.StorageErrors?.Add(1);
             _node.Fail(
                 "A write or sync of the log failed, so it isn't known what the disk holds. The node stops and acknowledges nothing more. "
                 + $"Free or replace the disk and restart; the checks at start tell whether the data is whole. Cause: {failure.Message}",
@@ -110,7 +122,8 @@ internal sealed class StorageWorker : ISpinningActor
     /// </summary>
     private int Execute(ReadOnlySpan<StorageMail> waiting)
     {
-        long syncAtUs = _node.Clock.MonotonicUs + _batchDelayMaxUs;
+        Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
+        long syncAtUs = _writingSinceUs + _batchDelayMaxUs;
         bool mustSync = false;
         int written = 0;
         do
@@ -119,10 +132,14 @@ internal sealed class StorageWorker : ISpinningActor
         ReadOnlySpan<StorageMail> batch = waiting[..written];
         if (mustSync)
         {
+            long beganUs = _node.Clock.MonotonicUs;
             _store.Sync();
             Syncs++;
+            _metrics.Sync.Record(_node.Clock.MonotonicUs - beganUs);
+            _metrics.SyncBatch.Record(written);
         }
 
+        Volatile.Write(ref _writingSinceUs, Idle);
         foreach (ref readonly StorageMail mail in batch)
         {
             if (mail.Kind != StorageMailKind.Persist)

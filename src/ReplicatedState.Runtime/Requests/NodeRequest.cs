@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using ReplicatedState.Consensus;
 
 namespace ReplicatedState.Runtime.Requests;
@@ -26,6 +27,9 @@ public abstract class NodeRequest
     /// <summary>The caller's name, for <see cref="CommandContext.Caller"/>.</summary>
     public string Caller { get; set; } = "anonymous";
 
+    /// <summary>The caller's trace context, as in the W3C header <c>traceparent</c>; null for none. It never enters the log.</summary>
+    public string? TraceParent { get; set; }
+
     /// <summary>Queries: how recent the state has to be.</summary>
     public ReadConsistency Consistency { get; set; }
 
@@ -49,6 +53,12 @@ public abstract class NodeRequest
 
     /// <summary>When the node admitted the call, by <see cref="Scheduling.IClock.MonotonicUs"/>.</summary>
     internal long ArrivedUs { get; set; }
+
+    /// <summary>The call's span on this node, until the call ends; null if it isn't traced.</summary>
+    internal Activity? Span { get; set; }
+
+    /// <summary>Traced commands: when the entry was committed; null before.</summary>
+    internal long? CommittedUs { get; set; }
 
     /// <summary>
     /// When the caller stops waiting, by <see cref="Scheduling.IClock.MonotonicMs"/>; <see cref="long.MaxValue"/> for never.

@@ -118,6 +118,7 @@ internal sealed partial class ClientService(GrpcTransport transport, IRequestSin
     {
         Admit(context);
         call.Kind = kind;
+        call.TraceParent ??= context.GetHttpContext().Request.Headers.TraceParent;
         call.ReplySizeMax = ReplySizeMax(context);
         ClientIdentity caller = CallerOf(context);
         call.Caller = NameOf(caller, call);
@@ -180,18 +181,20 @@ internal sealed partial class ClientService(GrpcTransport transport, IRequestSin
         kind is RequestKind.Command or RequestKind.OpenSession or RequestKind.CloseSession ? caller.Refusal : null;
 
     [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Closed the stream of the client at {Peer}, because it violates the client protocol: {Reason} "
+        70,
+        LogLevel.Warning,
+        "Closed the stream of the client at {Peer}, because it violates the client protocol: {Reason} "
             + "Check that the client has a compatible version.")]
     private static partial void LogMalformed(ILogger logger, string peer, string reason);
 
     [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Refused the client at {Peer}, because clients have the maximum number of connections. "
+        71,
+        LogLevel.Warning,
+        "Refused the client at {Peer}, because clients have the maximum number of connections. "
             + "Use one ReplicatedStateClient per process, so that its calls share a connection, or raise transport.max_connections. "
             + "This warning is logged at most once a minute.")]
     private static partial void LogFull(ILogger logger, string peer);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The stream of the client at {Peer} ended: {Reason}")]
+    [LoggerMessage(72, LogLevel.Debug, "The stream of the client at {Peer} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, string peer, string reason);
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
@@ -10,6 +11,8 @@ namespace ReplicatedState.Transport.Grpc.Clients;
 /// </summary>
 internal static class RequestReader
 {
+    private const int TraceParentLength = 55;
+
     /// <summary>Copies a message into a slab, which the caller releases.</summary>
     public static PayloadSlab Copy(in ReadOnlySequence<byte> message, int length)
     {
@@ -35,6 +38,7 @@ internal static class RequestReader
         request.AcknowledgedUpTo = fields.AcknowledgedUpTo;
         request.IdempotencyKey = fields.IdempotencyKey.IsEmpty ? default : fields.IdempotencyKey.ToArray();
         request.Caller = MachineNames.Get(fields.Caller) ?? "";
+        request.TraceParent = fields.TraceParent.Length == TraceParentLength ? Encoding.ASCII.GetString(fields.TraceParent) : null;
         request.InPages = fields.InPages != 0;
         request.Cursor = fields.Cursor;
         request.Page = Number(fields.Page);

@@ -115,7 +115,7 @@ internal sealed partial class LaneSender : IDisposable
     {
         using AsyncDuplexStreamingCall<FramesMessage, WireMessage> stream = await DialAsync().ConfigureAwait(false);
         if (!_isRenewing)
-            LogUp(_logger, _lane, _address);
+            LogUp(_logger, Level, _lane, _address);
         _isRenewing = false;
         _lastFailure = null;
         string reason = await ServeAsync(stream).ConfigureAwait(false);
@@ -123,7 +123,7 @@ internal sealed partial class LaneSender : IDisposable
         _dialler.OnDisconnected(_lane);
         if (_isRenewing)
             return;
-        LogDown(_logger, _lane, _address, reason);
+        LogDown(_logger, Level, _lane, _address, reason);
 
         // Without this delay, a peer that accepts a stream and closes it at once would be dialled in a tight loop.
         await Task.Delay(_options.ReconnectDelay, _time, _stop.Token).ConfigureAwait(false);
@@ -303,23 +303,27 @@ internal sealed partial class LaneSender : IDisposable
         if (reason == _lastFailure)
             return;
         _lastFailure = reason;
-        LogNotUp(_logger, _lane, _address, reason);
+        LogNotUp(_logger, Level, _lane, _address, reason);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The {Lane} lane to {Address} is up.")]
-    private static partial void LogUp(ILogger logger, Lane lane, string address);
+    /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
+    private LogLevel Level => _lane == Lane.Control ? LogLevel.Information : LogLevel.Debug;
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The {Lane} lane to {Address} is down: {Reason}")]
-    private static partial void LogDown(ILogger logger, Lane lane, string address, string reason);
+    [LoggerMessage(EventId = 60, Message = "The {Lane} lane to {Address} is up.")]
+    private static partial void LogUp(ILogger logger, LogLevel level, Lane lane, string address);
+
+    [LoggerMessage(EventId = 61, Message = "The {Lane} lane to {Address} is down: {Reason}")]
+    private static partial void LogDown(ILogger logger, LogLevel level, Lane lane, string address, string reason);
 
     [LoggerMessage(
-        Level = LogLevel.Information,
+        EventId = 62,
         Message = "The {Lane} lane to {Address} can't be opened. "
             + "The node keeps trying, and logs the next failure only if its reason differs. Reason: {Reason}")]
-    private static partial void LogNotUp(ILogger logger, Lane lane, string address, string reason);
+    private static partial void LogNotUp(ILogger logger, LogLevel level, Lane lane, string address, string reason);
 
     [LoggerMessage(
-        Level = LogLevel.Error,
-        Message = "The {Lane} lane to {Address} was closed by an unexpected error, and is opened again. Report the error.")]
+        63,
+        LogLevel.Error,
+        "The {Lane} lane to {Address} was closed by an unexpected error, and is opened again. Report the error.")]
     private static partial void LogBroken(ILogger logger, Exception error, Lane lane, string address);
 }

@@ -66,11 +66,12 @@ internal sealed partial class PeerService(GrpcTransport transport, ILogger<PeerS
     }
 
     [LoggerMessage(
-        Level = LogLevel.Warning,
-        Message = "Closed the {Lane} stream from {Peer}, because it violates the peer protocol: {Reason} "
+        65,
+        LogLevel.Warning,
+        "Closed the {Lane} stream from {Peer}, because it violates the peer protocol: {Reason} "
             + "Check that the sender is a node of this cluster with a compatible version.")]
     private static partial void LogMalformed(ILogger logger, Lane lane, string peer, string reason);
 
-    [LoggerMessage(Level = LogLevel.Debug, Message = "The {Lane} stream from {Peer} ended: {Reason}")]
+    [LoggerMessage(66, LogLevel.Debug, "The {Lane} stream from {Peer} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, Lane lane, string peer, string reason);
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 
@@ -13,7 +14,7 @@ public sealed class FeatureListTests : IAsyncLifetime
     private readonly string _directory = Directory.CreateTempSubdirectory("kv-").FullName;
     private readonly int[] _peerPorts = [.. Names.Select(static _ => Ports.Take())];
     private readonly int[] _httpPorts = [.. Names.Select(static _ => Ports.Take())];
-    private readonly List<KeyValueProcess> _nodes = [];
+    private readonly List<ChildProcess> _nodes = [];
     private static readonly HttpClient Http = new();
 
     public async Task InitializeAsync()
@@ -26,9 +27,27 @@ public sealed class FeatureListTests : IAsyncLifetime
 
     public async Task DisposeAsync()
     {
-        foreach (KeyValueProcess node in _nodes)
+        foreach (ChildProcess node in _nodes)
             await node.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
+    }
+
+    [SkippableFact]
+    public async Task The_troubleshooting_commands_print_the_fields_and_series_that_the_page_shows()
+    {
+        ChildProcess.Require("bash", "curl");
+        int leader = await LeaderAsync();
+        await SendAsync(HttpMethod.Post, leader, "apply", """{ "type": "set", "payload": { "key": "a", "value": "b" } }""");
+        string[] examples = Repository.Read("docs/operations.md").Split("\n## Troubleshooting\n")[1].Split("\n## ")[0].Split("\n$ ")[1..];
+
+        Assert.Equal(6, examples.Length);
+        foreach (string[] example in examples.Select(static example => example.Split("```")[0].Split('\n', 2)))
+        {
+            string printed = await ChildProcess.ShellAsync(example[0].Replace(":8080", $":{_httpPorts[leader]}", StringComparison.Ordinal));
+            MatchCollection shown = Regex.Matches(example[1], @"""\w+"":|replicatedstate_\w+[{ ]");
+            Assert.NotEmpty(shown);
+            Assert.All(shown, name => Assert.Contains(name.Value, printed, StringComparison.Ordinal));
+        }
     }
 
     [Fact]
@@ -68,8 +87,10 @@ public sealed class FeatureListTests : IAsyncLifetime
         Assert.Equal("John Doe", read.GetProperty("result").GetString());
     }
 
-    private void Start(int node, int members) => _nodes.Add(new KeyValueProcess(
+    private void Start(int node, int members) => _nodes.Add(new ChildProcess(
+        "dotnet",
         _directory,
+        Repository.Sample("KeyValue"),
         $"--consensus:node_id={Names[node]}",
         "--consensus:cluster_id=my-cluster",
         $"--consensus:http_port={_httpPorts[node]}",

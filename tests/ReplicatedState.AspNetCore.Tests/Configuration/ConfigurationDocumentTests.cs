@@ -28,8 +28,8 @@ public sealed partial class ConfigurationDocumentTests
     {
         string sentence = Document().Split("The node takes over these keys: ")[1].Split("\n\n")[0];
         Assert.Equal(
-            ConsensusKeys.All.Where(static key => key.IsLive).Select(static key => key.Path).Order(),
-            NamePattern().Matches(sentence).Select(static name => name.Groups["key"].Value).Order());
+            ConsensusKeys.All.Where(static key => key.IsLive).Select(static key => key.Path).Append("admin_api.users").Order(),
+            NamePattern().Matches(sentence).SelectMany(static name => Expand(name.Groups["key"].Value)).Order());
     }
 
     [Fact]
@@ -42,24 +42,20 @@ public sealed partial class ConfigurationDocumentTests
         Assert.Equal(("n1", 3, "/var/lib/bank"), (options.NodeId, options.Peers.Count, options.Storage.Path));
     }
 
+    private static IEnumerable<string> Expand(string name) => name.EndsWith('*')
+        ? ConsensusKeys.All.Select(static key => key.Path).Where(path => path.StartsWith(name[..^1], StringComparison.Ordinal))
+        : [name];
+
     private static string ValueOf(ConsensusKey key) => key.Show(new ConsensusOptions()) is { Length: > 0 } value ? value : "none";
 
-    private static string Document() => File.ReadAllText(Path.Combine(RepositoryRoot(), "docs", "configuration.md"));
+    private static string Document() => Repository.Read("docs/configuration.md");
 
     private static Dictionary<string, string> Rows() =>
         RowPattern().Matches(Document()).ToDictionary(row => row.Groups["key"].Value, row => row.Groups["default"].Value.Trim());
 
-    private static string RepositoryRoot()
-    {
-        string? directory = AppContext.BaseDirectory;
-        while (directory is not null && !File.Exists(Path.Combine(directory, "ReplicatedState.sln")))
-            directory = Path.GetDirectoryName(directory);
-        return directory ?? throw new InvalidOperationException("The tests don't run inside the repository.");
-    }
-
     [GeneratedRegex(@"^\| `(?<key>[a-z_.]+)` \| (?<default>[^|]*) \|", RegexOptions.Multiline)]
     private static partial Regex RowPattern();
 
-    [GeneratedRegex("`(?<key>[a-z_.]+)`")]
+    [GeneratedRegex("`(?<key>[a-z_.*]+)`")]
     private static partial Regex NamePattern();
 }

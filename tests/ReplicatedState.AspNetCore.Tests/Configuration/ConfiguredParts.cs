@@ -2,11 +2,14 @@ using Grpc.Core;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.InProcess;
+using ReplicatedState.AspNetCore.Service;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
@@ -26,6 +29,7 @@ internal sealed class ConfiguredParts : IDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
         builder.Configuration.AddInMemoryCollection(keys.Select(static key =>
             KeyValuePair.Create($"consensus:{key.Key.Replace('.', ':')}", (string?)key.Value)));
+        builder.Logging.AddConsole();
         builder.AddReplicatedState();
         _host = builder.Build();
         try
@@ -55,6 +59,15 @@ internal sealed class ConfiguredParts : IDisposable
     public SecuritySection Security => Configuration.Options.Security;
 
     public AdminApiSection Callers => Configuration.Options.AdminApi;
+
+    public LiveOptions Live => _host.Services.GetRequiredService<LiveOptions>();
+
+    public string? ConsoleFormat => _host.Services.GetRequiredService<IOptionsMonitor<ConsoleLoggerOptions>>().CurrentValue.FormatterName;
+
+    public bool LogsDebug(string category) =>
+        _host.Services.GetRequiredService<ILoggerFactory>().CreateLogger(category).IsEnabled(LogLevel.Debug);
+
+    public bool Emits(ConsensusEventKind kind) => new ClusterEvents(Live, static _ => { }).Emits(kind);
 
     /// <summary>How many proofs the node sends when it opens a stream to a peer.</summary>
     public int ProofsForPeers()

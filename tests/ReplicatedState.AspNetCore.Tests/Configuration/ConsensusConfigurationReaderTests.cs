@@ -117,9 +117,9 @@ public sealed class ConsensusConfigurationReaderTests
         Configured.From(Values(($"consensus:{key}", value))).RefusedWith(sentence);
 
     [Theory]
-    [InlineData("events:emit_leader_change", "true")]
+    [InlineData("discovery:enable_watch", "true")]
     [InlineData("storage:bolt_options:no_grow_sync", "true")]
-    [InlineData("health:check_interval", "5m")]
+    [InlineData("discovery:ttl", "5m")]
     [InlineData("storage:type", "badger")]
     public void Keys_without_an_effect_are_accepted_with_a_warning(string key, string value) =>
         Assert.Single(Configured.From(Values(($"consensus:{key}", value))).Accepted().Report.Warnings);

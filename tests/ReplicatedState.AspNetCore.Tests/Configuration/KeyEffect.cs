@@ -10,6 +10,12 @@ internal sealed record KeyEffect(string Key, string Value, Func<ConfiguredParts,
     /// <summary>Other keys that the value needs.</summary>
     public (string Key, string Value)[] With { get; init; } = [];
 
+    /// <summary>Whether the host reads the key at each use, and the runtime never.</summary>
+    public bool IsLiveInHost { get; private init; }
+
+    public static KeyEffect InHost(string key, string value, Func<ConfiguredParts, object?> of, object expected) =>
+        new(key, value, of, expected) { IsLiveInHost = true };
+
     /// <summary>A value that is refused, because there is no other than the default.</summary>
     public static KeyEffect Refused(string key, string value, string sentence) => new(key, value, null, sentence);
 }

@@ -30,10 +30,16 @@ public sealed class KeyEffectTests
         Assert.Equal(effect.Expected, read(after));
 
         // What a running node takes over is what the key promises: all of it for a live key, nothing for another.
+        if (effect.IsLiveInHost)
+        {
+            before.Live.Replace(after.Configuration.Options);
+            Assert.Equal(effect.Expected, read(before));
+        }
+
         NodeOptions running = before.Node;
         NodeOptions adjusted = running.Adjust(after.Node);
         Assert.Equal(
             ConsensusKeys.All.Single(known => known.Path == key).IsLive,
-            (adjusted.Raft, adjusted.Transport, adjusted.Advanced) != (running.Raft, running.Transport, running.Advanced));
+            effect.IsLiveInHost || adjusted != running);
     }
 }

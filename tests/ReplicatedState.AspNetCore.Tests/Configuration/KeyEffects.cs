@@ -112,6 +112,37 @@ internal static class KeyEffects
         new("resilience.enable_circuit_breaker", "false", e => e.Client.Resilience.EnableCircuitBreaker, false),
         new("resilience.circuit_breaker_threshold", "9", e => e.Client.Resilience.CircuitBreakerThreshold, 9),
         new("resilience.circuit_breaker_timeout", "7s", e => e.Client.Resilience.CircuitBreakerTimeout, TimeSpan.FromSeconds(7)),
+
+        // What these do on a running node is tested in the folder Observability.
+        new("admin_api.enabled", "false", e => e.Callers.Enabled, false),
+        new("admin_api.path_prefix", "raft/", e => e.Live.PrefixFor("/consensus"), "/raft"),
+        KeyEffect.InHost("health.enabled", "false", e => e.Live.Current.Health.Enabled, false),
+        KeyEffect.InHost("health.check_interval", "7s", e => e.Live.Current.Health.CheckInterval.Seconds, 7),
+        KeyEffect.InHost("health.timeout", "7s", e => e.Live.Current.Health.Timeout.Seconds, 7),
+        KeyEffect.InHost("health.unhealthy_threshold", "7", e => e.Live.Current.Health.UnhealthyThreshold, 7),
+        KeyEffect.InHost("health.healthy_threshold", "7", e => e.Live.Current.Health.HealthyThreshold, 7),
+        new("observability.metrics.enabled", "false", e => e.Node.Telemetry.Histograms, false),
+        new("observability.metrics.enable_detailed_metrics", "false", e => e.Node.Telemetry.Histograms, false),
+        KeyEffect.InHost("observability.metrics.namespace", "shop", e => e.Live.Current.Observability.Metrics.Namespace, "shop"),
+        KeyEffect.InHost(
+            "observability.metrics.collection_interval", "7s", e => e.Live.Current.Observability.Metrics.CollectionInterval.Seconds, 7),
+        new("observability.tracing.enabled", "true", e => e.Client.TraceSampleRate(), 0.1),
+        new("observability.tracing.service_name", "shop", e => e.Configuration.Options.Observability.Tracing.ServiceName, "shop"),
+        new("observability.tracing.sample_rate", "1e-3", e => e.Node.Telemetry.TraceSampleRate, 0.001)
+        {
+            With = [("observability.tracing.enabled", "true")],
+        },
+        KeyEffect.InHost(
+            "observability.logging.level",
+            "DEBUG",
+            e => (e.LogsDebug("ReplicatedState.Node"), e.LogsDebug("ReplicatedState.Consensus"), e.LogsDebug("Shop")),
+            (true, false, false)),
+        KeyEffect.InHost("observability.logging.enable_structured", "true", e => e.ConsoleFormat, "json"),
+        KeyEffect.InHost("observability.logging.log_raft_details", "true", e => e.LogsDebug("ReplicatedState.Consensus"), true),
+        KeyEffect.InHost("events.enabled", "false", e => Enum.GetValues<ConsensusEventKind>().Any(e.Emits), false),
+        KeyEffect.InHost("events.emit_leader_change", "false", e => e.Emits(ConsensusEventKind.LeaderElected), false),
+        KeyEffect.InHost("events.emit_node_events", "false", e => e.Emits(ConsensusEventKind.NodeUnhealthy), false),
+        KeyEffect.InHost("events.emit_cluster_events", "false", e => e.Emits(ConsensusEventKind.MemberAdded), false),
     ];
 
     private static (TimeSpan, TimeSpan) Both(int seconds) => (TimeSpan.FromSeconds(seconds), TimeSpan.FromSeconds(seconds));

@@ -28,7 +28,9 @@ public sealed class CallStatisticsTests
     [Fact]
     public void Elections_are_won_once_per_term_and_lost_only_by_candidates()
     {
-        var elections = new ElectionCount();
+        var leaderless = new List<long>();
+        var elections = new ElectionCount(leaderless.Add);
+        long nowMs = 0;
         RaftId self = new(1);
         RaftId other = new(2);
         foreach (SoftState state in (SoftState[])[
@@ -39,9 +41,10 @@ public sealed class CallStatisticsTests
             new(RaftRole.Follower, 3, other),
             new(RaftRole.Candidate, 4, RaftId.None),
             new(RaftRole.Leader, 4, self)])
-            elections.OnSoftState(state);
+            elections.OnSoftState(state, ++nowMs);
 
-        Assert.Equal((2, 1), (elections.Won, elections.Lost));
+        Assert.Equal((2, 1, 1), (elections.Won, elections.Lost, elections.LeaderChanges));
+        Assert.Equal([2000, 1000, 1000], leaderless);
     }
 
     private sealed class Call : NodeRequest

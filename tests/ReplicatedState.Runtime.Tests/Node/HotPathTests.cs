@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using MessagePack;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Consensus;
@@ -91,6 +92,16 @@ public sealed class HotPathTests(ITestOutputHelper output)
         var measuring = new MeasuringScheduler(manual);
         var network = new InMemoryNetwork(clock, random);
         var store = new ForgetfulLogStore();
+        using var meter = new Meter("ReplicatedState");
+        using var listener = new MeterListener();
+        long measured = 0;
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter)
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>((_, _, _, _) => measured++);
+        listener.Start();
         var node = new ReplicatedNode(
             new NodeOptions
             {
@@ -109,6 +120,7 @@ public sealed class HotPathTests(ITestOutputHelper output)
                 Clock = clock,
                 Entropy = random,
                 Loggers = NullLoggerFactory.Instance,
+                Meter = meter,
             },
             [new MachineRegistration("blank", StateMachineDefinition.Of<BlankMachine>())]);
         node.Start();
@@ -137,6 +149,7 @@ public sealed class HotPathTests(ITestOutputHelper output)
 
         output.WriteLine($"allocated per {kind}: {perCall:0.00} bytes; since the start: {measuring.Describe()}");
         Assert.InRange(perCall, 0, 0.5);
+        Assert.True(measured > Rounds * calls.Length, "The calls weren't measured.");
     }
 
     private static void Run(ReplicatedNode node, ManualScheduler scheduler, Call[] calls, int rounds)

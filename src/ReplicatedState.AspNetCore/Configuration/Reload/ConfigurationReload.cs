@@ -14,6 +14,7 @@ internal sealed partial class ConfigurationReload(
     IConfiguration configuration,
     NodeConfigurationSource source,
     NodeConfiguration started,
+    LiveOptions options,
     ReplicatedNode node,
     ILogger<ConfigurationReload> logger) : IDisposable
 {
@@ -23,7 +24,11 @@ internal sealed partial class ConfigurationReload(
     private IDisposable? _registration;
 
     /// <summary>Begins to follow changes. The node must have been started.</summary>
-    public void Start() => _registration = ChangeToken.OnChange(configuration.GetReloadToken, Reload);
+    public void Start()
+    {
+        options.Replace(started.Options);
+        _registration = ChangeToken.OnChange(configuration.GetReloadToken, Reload);
+    }
 
     /// <inheritdoc/>
     public void Dispose() => _registration?.Dispose();
@@ -38,6 +43,7 @@ internal sealed partial class ConfigurationReload(
                     throw new InvalidConfigurationException(invalid);
                 NodeConfiguration changed = source.Read();
                 node.Adjust(NodeFactory.OptionsOf(changed));
+                options.Replace(changed.Options);
                 Report(changed.Options);
                 foreach (string warning in changed.Warnings.Except((_seen ?? started).Warnings))
                     LogWarning(warning);
@@ -57,7 +63,10 @@ internal sealed partial class ConfigurationReload(
     {
         ConsensusOptions seen = (_seen ?? started).Options;
         ConsensusKey[] keys = [.. ConsensusKeys.All.Where(key => key.Show(seen) != key.Show(changed))];
-        string live = string.Join(", ", keys.Where(static key => key.IsLive).Select(static key => key.Path));
+        IEnumerable<string> taken = keys.Where(static key => key.IsLive).Select(static key => key.Path);
+        if (!UsersOf(changed).SequenceEqual(UsersOf(seen)))
+            taken = taken.Append("admin_api.users");
+        string live = string.Join(", ", taken);
         if (live.Length > 0)
             LogAdjusted(live);
 
@@ -72,6 +81,9 @@ internal sealed partial class ConfigurationReload(
             LogRestartNeeded(restart);
     }
 
+    private static IEnumerable<(string, string, string)> UsersOf(ConsensusOptions options) =>
+        options.AdminApi.Users.Select(static user => (user.Name, user.Role, user.ApiKey));
+
     private static string PeersOf(ConsensusOptions options) => string.Join(',', options.Peers);
 
     /// <summary>Why a file isn't used as it is now; null if all are.</summary>
@@ -80,16 +92,16 @@ internal sealed partial class ConfigurationReload(
             .Select(static provider => (provider as ConsensusFileProvider)?.Trouble)
             .FirstOrDefault(static trouble => trouble is not null);
 
-    [LoggerMessage(1, LogLevel.Information, "The configuration has changed, and the node has taken over {Keys}.")]
+    [LoggerMessage(101, LogLevel.Information, "The configuration has changed, and the node has taken over {Keys}.")]
     private partial void LogAdjusted(string keys);
 
-    [LoggerMessage(2, LogLevel.Warning, "The configuration has changed. These keys take effect after a restart of the node: {Keys}.")]
+    [LoggerMessage(102, LogLevel.Warning, "The configuration has changed. These keys take effect after a restart of the node: {Keys}.")]
     private partial void LogRestartNeeded(string keys);
 
     [LoggerMessage(
-        3, LogLevel.Warning, "The configuration has changed and is invalid, so the node keeps its settings. Correct it: {Mistake}")]
+        103, LogLevel.Warning, "The configuration has changed and is invalid, so the node keeps its settings. Correct it: {Mistake}")]
     private partial void LogInvalid(string mistake);
 
-    [LoggerMessage(4, LogLevel.Warning, "Configuration: {Warning}")]
+    [LoggerMessage(104, LogLevel.Warning, "Configuration: {Warning}")]
     private partial void LogWarning(string warning);
 }

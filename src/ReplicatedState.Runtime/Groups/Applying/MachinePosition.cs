@@ -8,7 +8,13 @@ namespace ReplicatedState.Runtime.Groups;
 internal readonly record struct MachinePosition(
     ulong Applied, long LogTimeMs, UInt128 ApplyHash, EffectiveVersion InEffect, string? HaltReason, HashCheckpoint Spaced)
 {
+    /// <summary>How many sessions, idempotency keys and timers the machine keeps.</summary>
+    public (int Sessions, int Keys, int Timers) Counts { get; private init; }
+
     /// <summary>Reads a machine's position. Only the machine's current owner may call this.</summary>
     public static MachinePosition Of(GroupMachine machine) =>
-        new(machine.AppliedIndex, machine.LogTimeMs, machine.ApplyHash, machine.InEffect, machine.HaltReason, machine.Checkpoints.Spaced);
+        new(machine.AppliedIndex, machine.LogTimeMs, machine.ApplyHash, machine.InEffect, machine.HaltReason, machine.Checkpoints.Spaced)
+        {
+            Counts = (machine.SessionCount, machine.IdempotencyKeyCount, machine.TimerCount),
+        };
 }

@@ -2,13 +2,14 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
 /// Completes a group's calls: each one exactly once. This releases its payload and its place in the node's admission limit.
 /// </summary>
-internal sealed class Completions(GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission)
+internal sealed class Completions(GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission, CallTelemetry telemetry)
 {
     private ulong _leader;
 
@@ -22,12 +23,23 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
         set => Volatile.Write(ref _leader, value.Value);
     }
 
+    /// <summary>Admits a call, which must be completed here. False if the node has too many under way; the refusal is counted.</summary>
+    public bool TryAdmit(NodeRequest request)
+    {
+        request.ArrivedUs = node.Clock.MonotonicUs;
+        telemetry.Begin(request);
+        if (admission.TryEnter())
+            return true;
+        Count(request, new NodeReply { Status = ReplyStatus.Overloaded });
+        return false;
+    }
+
     public void Complete(NodeRequest request, in NodeReply reply)
     {
         request.Payload.Release();
         request.Payload = default;
         admission.Leave();
-        Statistics.Count(request, reply.Status, node.Clock.MonotonicUs);
+        Count(request, reply);
         try
         {
             request.Complete(reply with { Group = group.Value, Epoch = node.Identity.Epoch });
@@ -63,4 +75,11 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
     }
 
     public void OutcomeUnknown(NodeRequest request, string message) => Refuse(request, ReplyStatus.OutcomeUnknown, message);
+
+    private void Count(NodeRequest request, in NodeReply reply)
+    {
+        long nowUs = node.Clock.MonotonicUs;
+        Statistics.Count(request, reply.Status, nowUs);
+        telemetry.End(request, reply, nowUs);
+    }
 }

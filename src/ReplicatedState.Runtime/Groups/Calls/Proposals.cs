@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
@@ -5,6 +6,7 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -20,7 +22,10 @@ internal sealed class Proposals(
     DiskSpace space,
     MemoryBudget memory,
     CommandLimit limit,
-    PayloadWriter payloads, ProposalWaiters waiters, Completions completions)
+    PayloadWriter payloads,
+    ProposalWaiters waiters,
+    Completions completions,
+    EntryTelemetry telemetry)
 {
     private readonly List<NodeRequest> _arrived = [];
     private readonly List<(EntryKind Kind, byte[] Payload)> _own = [];
@@ -175,6 +180,8 @@ internal sealed class Proposals(
         for (int i = 0; i < count; i++)
             _batch[i] = Encode(_arrived[from + i]);
         ProposeResult result = core.Propose(_batch.AsSpan(0, count));
+        if (result.Outcome == ProposeOutcome.Accepted)
+            telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
         for (int i = 0; i < count; i++)
         {
             // If the core accepted the entry, it holds a reference of its own.

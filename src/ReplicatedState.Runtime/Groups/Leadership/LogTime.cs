@@ -25,6 +25,18 @@ internal sealed class LogTime(
     /// <summary>What is wrong with the clocks of the group's voters; null while they agree. Only the leader knows.</summary>
     public string? Alarm => _clocks.Alarms.Count == 0 ? null : DescribeClocks();
 
+    /// <summary>By how many milliseconds a voter's wall clock was ahead of the median at the last look; null if it isn't known.</summary>
+    public long? SkewOf(RaftId voter)
+    {
+        foreach ((RaftId known, long? clockMs) in _readings)
+        {
+            if (known == voter)
+                return clockMs - _clocks.MedianMs;
+        }
+
+        return null;
+    }
+
     /// <summary>Compares the clocks, and proposes a tick if one is due.</summary>
     public void Look(long nowMs)
     {

@@ -8,6 +8,7 @@ using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -34,7 +35,8 @@ internal sealed class SnapshotCapture(
     LogCompaction compaction,
     SnapshotWorker files,
     GroupStorage storage,
-    GroupMail mail)
+    GroupMail mail,
+    NodeMetrics metrics)
 {
     /// <summary>
     /// Snapshots up to this size are always read back. Of larger ones, only the first since the start and then one in
@@ -49,6 +51,7 @@ internal sealed class SnapshotCapture(
     private bool _isOrdered;
     private bool _isUnderWay;
     private long _capturedBytes;
+    private long _beganUs;
     private int _failures;
     private long _retryAtMs;
     private int _sinceReadBack = ReadBackEvery;
@@ -101,6 +104,7 @@ internal sealed class SnapshotCapture(
             return false;
         _isWanted = false;
         _isUnderWay = true;
+        _beganUs = node.Clock.MonotonicUs;
         (ulong configIndex, Configuration configuration) = core.ConfigurationAt(current.AppliedIndex);
         var meta = new SnapshotMeta(current.AppliedIndex, current.AppliedTerm, configuration, configIndex, current.LogTimeMs);
         var header = new SnapshotHeader(node.Identity.ClusterGuid!.Value, group.Id, meta, group.Machine, current.MachineVersion)
@@ -132,6 +136,7 @@ internal sealed class SnapshotCapture(
         _sinceReadBack = capture.Hash is null ? _sinceReadBack + 1 : 0;
         node.Log.SnapshotCaptured(group.Id, group.Name, capture.Header.Meta.Index, capture.Buffer.Length, capture.PauseUs);
         PauseUs = capture.PauseUs;
+        metrics.SnapshotPause.Record(PauseUs, NodeMetrics.Group(group.Name));
         _capturedBytes = capture.Buffer.Length;
         memory.AddCaptured(_capturedBytes);
         backlog.Reset(capture.Buffer.Length, node.Clock.MonotonicMs);
@@ -173,6 +178,7 @@ internal sealed class SnapshotCapture(
             return;
         log.SetSnapshot(snapshot);
         Taken++;
+        metrics.Snapshot.Record(node.Clock.MonotonicUs - _beganUs, NodeMetrics.Group(group.Name));
         ClearTrouble();
         files.DeleteOlder(group.Id, snapshot.Position);
         compaction.CompactBehind(snapshot.Index, _isOrdered);

@@ -1,0 +1,90 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Primitives;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.AspNetCore.Health;
+
+/// <summary>
+/// Answers all probes. To what <see cref="NodeHealth"/> says of this moment it adds the keys <c>health.*</c>: a limit for threads that
+/// hang, and thresholds that keep a node unhealthy until it is stable.
+/// </summary>
+internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth health, LiveOptions live, ILogger<HealthMonitor> logger)
+    : BackgroundService
+{
+    private volatile HealthHistory _history = new();
+    private volatile bool _wasReady;
+
+    /// <summary>Raised with the reason when the node becomes unhealthy, and with null when it is healthy again.</summary>
+    public event Action<string?>? Changed;
+
+    private HealthSection Options => live.Current.Health;
+
+    /// <summary>Why the process should be restarted; null if it shouldn't. This never depends on other nodes.</summary>
+    public string? LivenessFailure() =>
+        health.LivenessFailure() ?? (Options.Enabled && _history.Stalls >= Options.UnhealthyThreshold ? LoopStall(node.Status) : null);
+
+    /// <summary>Why calls should go to other nodes at this moment; null if this node can take them.</summary>
+    public string? ReadinessFailure()
+    {
+        NodeStatus status = node.Status;
+        string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure();
+        if (failure is null)
+            _wasReady = true;
+        return failure;
+    }
+
+    /// <summary>Why the node isn't ready, or hasn't been so for long enough; null if it is healthy.</summary>
+    public string? Failure() => ReadinessFailure() ?? Recovery();
+
+    /// <summary>Why the background checks call the node unhealthy; null if they don't.</summary>
+    private string? Recovery() => Options.Enabled && _history is { Unhealthy: { } reason } history
+        ? $"The node has passed {history.Streak} of {Options.HealthyThreshold} checks (health.healthy_threshold) since this: {reason}"
+        : null;
+
+    /// <inheritdoc cref="NodeHealth.Warning"/>
+    public string? Warning() => health.Warning();
+
+    public string? LoopStall(NodeStatus status) => status.State == NodeState.Running && status.StalledMs > Options.Timeout.TotalMilliseconds
+        ? $"The Raft loop has stood still for {status.StalledMs} ms (health.timeout). A command may hang."
+        : null;
+
+    public string? DiskStall(NodeStatus status) =>
+        status.State == NodeState.Running && status.DiskWaitMs > Options.Timeout.TotalMilliseconds
+            ? $"A write to the log has waited for the disk for {status.DiskWaitMs} ms (health.timeout)."
+            : null;
+
+    /// <summary>Makes one background check.</summary>
+    public void Check()
+    {
+        string? failure = ReadinessFailure();
+        // A start may take long, so failures count only once the node has been ready.
+        if (!_wasReady)
+            return;
+        HealthHistory before = _history;
+        _history = Options.Enabled ? before.After(failure, LoopStall(node.Status) is not null, Options) : new HealthHistory();
+        if (!Options.Enabled || (before.Unhealthy is null) == (_history.Unhealthy is null))
+            return;
+        if (failure is null)
+            LogHealthy();
+        else
+            LogUnhealthy(failure);
+        Changed?.Invoke(failure);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(Options.CheckInterval, TimeProvider.System);
+        using IDisposable changes = ChangeToken.OnChange(live.NextChange, () => timer.Period = Options.CheckInterval);
+        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+            Check();
+    }
+
+    [LoggerMessage(130, LogLevel.Warning, "The node is unhealthy: {Reason}")]
+    private partial void LogUnhealthy(string reason);
+
+    [LoggerMessage(131, LogLevel.Information, "The node is healthy again.")]
+    private partial void LogHealthy();
+}

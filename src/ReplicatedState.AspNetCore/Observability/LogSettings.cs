@@ -1,0 +1,66 @@
+using System.Text.Encodings.Web;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Primitives;
+using ReplicatedState.AspNetCore.Configuration;
+
+namespace ReplicatedState.AspNetCore.Observability;
+
+/// <summary>Applies <c>observability.logging.*</c> to the application's logging, at the start and after each change.</summary>
+internal sealed class LogSettings(LiveOptions live) :
+    IPostConfigureOptions<LoggerFilterOptions>,
+    IPostConfigureOptions<ConsoleLoggerOptions>,
+    IPostConfigureOptions<JsonConsoleFormatterOptions>
+{
+    private const string Core = "ReplicatedState.Consensus";
+
+    private LoggingSection Logging => live.Current.Observability.Logging;
+
+    /// <inheritdoc/>
+    public void PostConfigure(string? name, LoggerFilterOptions options)
+    {
+        // A rule for a provider beats every rule for all providers, so each provider that has rules gets these, too.
+        foreach (string? provider in options.Rules.Select(static rule => rule.ProviderName).Append(null).Distinct().ToArray())
+        {
+            if (Logging.Level is { } level)
+            {
+                options.Rules.Add(new LoggerFilterRule(provider, "ReplicatedState", level, null));
+                options.Rules.Insert(0, new LoggerFilterRule(provider, Core, LogLevel.None, null));
+                // Who changed the cluster isn't noise that a higher level should hide.
+                options.Rules.Insert(0, new LoggerFilterRule(provider, "ReplicatedState.Audit", LogLevel.Information, null));
+            }
+
+            if (Logging.LogRaftDetails)
+                options.Rules.Add(new LoggerFilterRule(provider, Core, LogLevel.Debug, null));
+        }
+    }
+
+    /// <inheritdoc/>
+    public void PostConfigure(string? name, ConsoleLoggerOptions options)
+    {
+        if (Logging.EnableStructured)
+            options.FormatterName = ConsoleFormatterNames.Json;
+    }
+
+    /// <inheritdoc/>
+    public void PostConfigure(string? name, JsonConsoleFormatterOptions options)
+    {
+        if (!Logging.EnableStructured)
+            return;
+        options.IncludeScopes = true;
+        // Quotes in messages stay readable, so that the manual's texts can be searched for.
+        if (options.JsonWriterOptions.Encoder is null)
+            options.JsonWriterOptions = options.JsonWriterOptions with { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        if (options.TimestampFormat is null)
+            (options.TimestampFormat, options.UseUtcTimestamp) = ("O", true);
+    }
+
+    /// <summary>Has logging read its options again when the node's have changed.</summary>
+    internal sealed class Changes<TOptions>(LiveOptions live) : IOptionsChangeTokenSource<TOptions>
+    {
+        public string Name => Options.DefaultName;
+
+        public IChangeToken GetChangeToken() => live.NextChange();
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Text;
+
+namespace ReplicatedState.AspNetCore.Observability;
+
+/// <summary>The series of one instrument, in the Prometheus text format 0.0.4. Any thread.</summary>
+/// <remarks>An instrument has at most two tags, always the same ones. A measurement of a known series allocates nothing.</remarks>
+internal sealed class MetricFamily(Instrument instrument)
+{
+    private readonly ConcurrentDictionary<(string?, string?), Series> _series = new();
+    private readonly double[] _bounds = [.. (instrument as Histogram<double>)?.Advice?.HistogramBucketBoundaries ?? []];
+
+    public Instrument Instrument => instrument;
+
+    public string Type { get; } = TypeOf(instrument);
+
+    /// <summary>The name behind the prefix, by OpenTelemetry's rules, so that it is the same through a collector.</summary>
+    public string Name { get; } = instrument.Name[StatusMetrics.Prefix.Length..].Replace('.', '_')
+        + instrument.Unit switch { "s" => "_seconds", "By" => "_bytes", _ => "" }
+        + (TypeOf(instrument) == "counter" ? "_total" : "");
+
+    public void Add(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        (string?, string?) key = (tags.Length > 0 ? (string?)tags[0].Value : null, tags.Length > 1 ? (string?)tags[1].Value : null);
+        if (!_series.TryGetValue(key, out Series? series))
+            series = _series.GetOrAdd(key, new Series(LabelsOf(tags), _bounds.Length + 1));
+        int bucket = 0;
+        while (bucket < _bounds.Length && value > _bounds[bucket])
+            bucket++;
+        lock (series.Gate)
+        {
+            series.Sum += value;
+            series.Counts[bucket]++;
+        }
+    }
+
+    public void Clear() => _series.Clear();
+
+    public void WriteTo(StringBuilder text, string prefix)
+    {
+        string name = $"{prefix}_{Name}";
+        text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {instrument.Description}\n# TYPE {name} {Type}\n");
+        foreach (Series series in _series.Values.OrderBy(static series => series.Labels, StringComparer.Ordinal))
+        {
+            (double sum, long[] counts) = series.Read();
+            if (instrument is not Histogram<double>)
+            {
+                WriteSample(text, name, series.Labels, sum);
+                continue;
+            }
+
+            long total = 0;
+            for (int bucket = 0; bucket < counts.Length; bucket++)
+            {
+                string bound = bucket < _bounds.Length ? _bounds[bucket].ToString(CultureInfo.InvariantCulture) : "+Inf";
+                WriteSample(text, $"{name}_bucket", $"{series.Labels},le=\"{bound}\"".TrimStart(','), total += counts[bucket]);
+            }
+
+            WriteSample(text, $"{name}_sum", series.Labels, sum);
+            WriteSample(text, $"{name}_count", series.Labels, total);
+        }
+    }
+
+    private static void WriteSample(StringBuilder text, string name, string labels, double value) =>
+        text.Append(CultureInfo.InvariantCulture, $"{name}{(labels.Length > 0 ? $"{{{labels}}}" : "")} {value}\n");
+
+    private static string TypeOf(Instrument instrument) => instrument switch
+    {
+        Histogram<double> => "histogram",
+        Counter<long> or ObservableCounter<double> => "counter",
+        _ => "gauge",
+    };
+
+    private static string LabelsOf(ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
+        string.Join(',', tags.ToArray().Select(static tag => $"{tag.Key}=\"{Escape((string?)tag.Value)}\""));
+
+    private static StringBuilder Escape(string? value) =>
+        new StringBuilder(value).Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n");
+
+    private sealed class Series(string labels, int buckets)
+    {
+        public Lock Gate { get; } = new();
+
+        public string Labels => labels;
+
+        public long[] Counts { get; } = new long[buckets];
+
+        public double Sum { get; set; }
+
+        public (double Sum, long[] Counts) Read()
+        {
+            lock (Gate)
+                return (Sum, [.. Counts]);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using ReplicatedState.AspNetCore.Configuration;
+
+namespace ReplicatedState.AspNetCore.Observability;
+
+/// <summary>Listens to this node's meter, and answers <c>GET /consensus/metrics</c>.</summary>
+internal sealed class PrometheusExporter : IDisposable
+{
+    private readonly LiveOptions _live;
+    private readonly Lock _scraping = new();
+    private readonly MeterListener _listener = new();
+    private readonly ConcurrentQueue<MetricFamily> _families = new();
+
+    public PrometheusExporter(IMeterFactory meters, LiveOptions live)
+    {
+        _live = live;
+        // Each host has a meter of its own, so several nodes in one process don't mix.
+        Meter meter = meters.Create(StatusMetrics.MeterName);
+        _listener.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter != meter || !instrument.Name.StartsWith(StatusMetrics.Prefix, StringComparison.Ordinal))
+                return;
+            var family = new MetricFamily(instrument);
+            _families.Enqueue(family);
+            listener.EnableMeasurementEvents(instrument, family);
+        };
+        _listener.SetMeasurementEventCallback<double>(static (_, value, tags, family) => ((MetricFamily)family!).Add(value, tags));
+        _listener.SetMeasurementEventCallback<long>(static (_, value, tags, family) => ((MetricFamily)family!).Add(value, tags));
+        _listener.Start();
+    }
+
+    public Task AnswerAsync(HttpContext context)
+    {
+        bool isEnabled = _live.Current.Observability.Metrics.Enabled;
+        context.Response.StatusCode = isEnabled ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
+        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        return context.Response.WriteAsync(
+            isEnabled ? Scrape() : "This node has no metrics: observability.metrics.enabled is false.\n", context.RequestAborted);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _listener.Dispose();
+
+    private string Scrape()
+    {
+        MetricsSection options = _live.Current.Observability.Metrics;
+        string prefix = options.Namespace.Replace('-', '_').Replace('.', '_').TrimEnd('_');
+        var text = new StringBuilder();
+        lock (_scraping)
+        {
+            // A series that isn't observed again is gone, such as a follower's lag on a former leader.
+            foreach (MetricFamily family in _families.Where(static family => family.Instrument.IsObservable))
+                family.Clear();
+            _listener.RecordObservableInstruments();
+            foreach (MetricFamily family in _families.OrderBy(static family => family.Name, StringComparer.Ordinal))
+            {
+                if (options.EnableDetailedMetrics || family.Instrument is not Histogram<double>)
+                    family.WriteTo(text, prefix);
+            }
+        }
+
+        return text.ToString();
+    }
+}

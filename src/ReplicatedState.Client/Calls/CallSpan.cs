@@ -1,0 +1,46 @@
+using System.Diagnostics;
+
+namespace ReplicatedState.Client.Calls;
+
+/// <summary>The span of one call with all its attempts, and the context that the attempts carry to the nodes.</summary>
+internal readonly struct CallSpan(Activity? activity, string? traceParent) : IDisposable
+{
+    /// <summary>Tells a node that the call was left out. Without a context, the node would draw again.</summary>
+    private const string NotSampled = "00-00000000000000000000000000000001-0000000000000001-00";
+
+    /// <summary>The context in the W3C format; null if this process traces nothing.</summary>
+    public string? TraceParent => traceParent;
+
+    /// <summary>Starts the span, if the call is traced.</summary>
+    public static CallSpan Start(ReplicatedStateClientOptions options, string kind, string? machine)
+    {
+        Activity? current = Activity.Current;
+        if (!Tracing.Source.HasListeners() || options.TraceSampleRate() is not { } rate)
+            return new CallSpan(null, current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? current.Id : null);
+        if (!IsDecidedElsewhere(current) && !Tracing.IsSampled(current?.TraceId ?? ActivityTraceId.CreateRandom(), rate))
+            return new CallSpan(null, NotSampled);
+        Activity? call = Tracing.Source.StartActivity("call", ActivityKind.Client);
+        call?.SetTag(Tracing.KindTag, kind).SetTag(Tracing.GroupTag, machine);
+        return new CallSpan(call, call is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? call.Id : NotSampled);
+    }
+
+    /// <summary>Records why the call has no result. Messages can hold the application's data, so only the code is recorded.</summary>
+    /// <returns>False, for an exception filter: catching would cost every rejected call a second throw.</returns>
+    public bool Note(Exception error)
+    {
+        activity?.SetTag(Tracing.ErrorTag, (error as ConsensusException)?.Code ?? error.GetType().FullName);
+        if (error is not CommandRejectedException)
+            activity?.SetStatus(ActivityStatusCode.Error);
+        return false;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => activity?.Dispose();
+
+    private static bool IsDecidedElsewhere(Activity? activity)
+    {
+        while (activity?.Parent is { } parent)
+            activity = parent;
+        return activity?.ParentId is not null;
+    }
+}

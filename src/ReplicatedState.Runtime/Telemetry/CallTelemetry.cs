@@ -1,0 +1,104 @@
+using System.Diagnostics;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+
+namespace ReplicatedState.Runtime.Telemetry;
+
+/// <summary>Measures and traces the calls of one group. Any thread.</summary>
+/// <remarks>
+/// A shard works on many calls at once, so their spans never stay <see cref="Activity.Current"/>. Listeners are the application's code:
+/// their exceptions must not stop the node.
+/// </remarks>
+internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, string group)
+{
+    private bool _hasWarned;
+
+    /// <summary>Starts the span of a call that has arrived, if the call is traced.</summary>
+    public void Begin(NodeRequest request)
+    {
+        if (node.Options.Telemetry.TraceSampleRate is not { } rate || !IsOperation(request) || !Tracing.Source.HasListeners())
+            return;
+        bool isSampled = ActivityContext.TryParse(request.TraceParent, null, isRemote: true, out ActivityContext parent)
+            ? parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
+            : Tracing.IsSampled(ActivityTraceId.CreateRandom(), rate);
+        if (isSampled)
+            request.Span = Start(request.Kind == RequestKind.Command ? "propose" : "query", ActivityKind.Server, parent, default);
+    }
+
+    /// <summary>A call has ended.</summary>
+    public void End(NodeRequest request, in NodeReply reply, long nowUs)
+    {
+        if (reply.Status != ReplyStatus.Ok)
+            metrics.CountError(group, reply.Status);
+        if (IsOperation(request) && reply.Status != ReplyStatus.NotLeader)
+            metrics.Operation.Record(
+                nowUs - request.ArrivedUs,
+                NodeMetrics.Group(group),
+                new("kind", request.Kind == RequestKind.Command ? "command" : "query"));
+        if (request.Span is not { } span)
+            return;
+        if (request.CommittedUs is { } committedUs && reply.Index > 0)
+            Stage("apply", span, committedUs - request.ArrivedUs, nowUs - request.ArrivedUs);
+        request.Span = null;
+        request.CommittedUs = null;
+        span.SetTag("replicatedstate.status", NodeMetrics.CodeOf(reply.Status));
+        if (reply.Index > 0)
+            span.SetTag("replicatedstate.index", (long)reply.Index);
+        if (reply.Status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.NotLeader))
+            span.SetStatus(ActivityStatusCode.Error);
+        Stop(span);
+    }
+
+    /// <summary>Records a finished stage of a call. Its times count from the call's arrival.</summary>
+    public void Stage(string name, Activity call, long fromUs, long toUs, string? peer = null)
+    {
+        if (Start(name, ActivityKind.Internal, call.Context, call.StartTimeUtc.AddMicroseconds(fromUs)) is { } stage)
+            Stop(stage.SetTag("replicatedstate.peer", peer).SetEndTime(call.StartTimeUtc.AddMicroseconds(toUs)));
+    }
+
+    private static bool IsOperation(NodeRequest request) => request.Kind is RequestKind.Command or RequestKind.Query;
+
+    private Activity? Start(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset at)
+    {
+        Activity? current = Activity.Current;
+        try
+        {
+            Activity.Current = null;
+            return Tracing.Source.StartActivity(name, kind, parent, startTime: at)
+                ?.SetTag(Tracing.GroupTag, group)
+                .SetTag("replicatedstate.node", node.Options.Name);
+        }
+        catch (Exception failure)
+        {
+            Warn(failure);
+            return null;
+        }
+        finally
+        {
+            Activity.Current = current;
+        }
+    }
+
+    private void Stop(Activity span)
+    {
+        Activity? current = Activity.Current;
+        try
+        {
+            span.Stop();
+        }
+        catch (Exception failure)
+        {
+            Warn(failure);
+        }
+        finally
+        {
+            Activity.Current = current;
+        }
+    }
+
+    private void Warn(Exception failure)
+    {
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+            node.Log.TraceListenerFailed(failure, group);
+    }
+}

@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Runtime.Options;
+
+namespace ReplicatedState.Runtime.Telemetry;
+
+/// <summary>Logs within a scope that names the node and its cluster, so that the collected logs of all nodes can be told apart.</summary>
+internal sealed class NodeScopeLogger(ILogger logger, NodeOptions options) : ILogger
+{
+    private static readonly Func<ILogger, string, string, IDisposable?> Scope =
+        LoggerMessage.DefineScope<string, string>("Node {NodeId} of {ClusterId}");
+
+    /// <inheritdoc/>
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => logger.BeginScope(state);
+
+    /// <inheritdoc/>
+    public bool IsEnabled(LogLevel logLevel) => logger.IsEnabled(logLevel);
+
+    /// <inheritdoc/>
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        using (Scope(logger, options.Name, options.ClusterLabel))
+            logger.Log(logLevel, eventId, state, exception, formatter);
+    }
+}

@@ -1,0 +1,83 @@
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.AspNetCore.Tests.Observability;
+
+/// <summary>The real clock and disk of a node, with faults that a test can turn on and off.</summary>
+internal sealed class TroubledComputer : IClock, IDisk
+{
+    private readonly SystemClock _clock = new();
+    private readonly IDisk _disk = LocalDisk.ForThisSystem();
+
+    public long SkewMs { get; set; }
+
+    public long Free { get; set; } = 1L << 40;
+
+    /// <summary>Runs before each sync of a file.</summary>
+    public Action? OnSync { get; set; }
+
+    /// <summary>Runs whenever the wall clock is read, as the Raft loop does in every turn.</summary>
+    public Action? OnClock { get; set; }
+
+    public long WallMs
+    {
+        get
+        {
+            OnClock?.Invoke();
+            return _clock.WallMs + SkewMs;
+        }
+    }
+
+    public long MonotonicMs => _clock.MonotonicMs;
+
+    public long MonotonicUs => _clock.MonotonicUs;
+
+    public IStorageFile Open(string path, FileOpenMode mode) => new SyncedFile(_disk.Open(path, mode), this);
+
+    public long FreeBytes(string path) => Free;
+
+    public long TotalBytes(string path) => _disk.TotalBytes(path);
+
+    public bool FileExists(string path) => _disk.FileExists(path);
+
+    public bool DirectoryExists(string path) => _disk.DirectoryExists(path);
+
+    public void CreateDirectory(string path) => _disk.CreateDirectory(path);
+
+    public IReadOnlyList<string> ListFiles(string path) => _disk.ListFiles(path);
+
+    public IReadOnlyList<string> ListDirectories(string path) => _disk.ListDirectories(path);
+
+    public void Delete(string path) => _disk.Delete(path);
+
+    public void DeleteDirectory(string path) => _disk.DeleteDirectory(path);
+
+    public void SyncDirectory(string path) => _disk.SyncDirectory(path);
+
+    public IDisposable Lock(string path) => _disk.Lock(path);
+
+    public void Rename(string from, string to) => _disk.Rename(from, to);
+
+    private sealed class SyncedFile(IStorageFile file, TroubledComputer computer) : IStorageFile
+    {
+        public string Path => file.Path;
+
+        public long Length => file.Length;
+
+        public int Read(long offset, Span<byte> into) => file.Read(offset, into);
+
+        public void Write(long offset, ReadOnlySpan<byte> bytes) => file.Write(offset, bytes);
+
+        public void SetLength(long length) => file.SetLength(length);
+
+        public IMappedFile Map(int length) => file.Map(length);
+
+        public void SyncData()
+        {
+            computer.OnSync?.Invoke();
+            file.SyncData();
+        }
+
+        public void Dispose() => file.Dispose();
+    }
+}

@@ -1,0 +1,106 @@
+using System.Net;
+using Grpc.Core;
+using Grpc.Health.V1;
+using Grpc.Net.Client;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using ReplicatedState.AspNetCore.Health;
+using ReplicatedState.Integration;
+
+namespace ReplicatedState.AspNetCore.Tests.Observability;
+
+public sealed class ProbeTests
+{
+    private const HttpStatusCode Fails = HttpStatusCode.ServiceUnavailable;
+
+    [Theory]
+    [InlineData("xx.xx.", "......")]
+    [InlineData("xxx..", "..xx.")]
+    [InlineData("xxx.x.x..x", "..xxxxxx..")]
+    public void Only_checks_in_a_row_change_the_verdict(string checks, string verdicts)
+    {
+        var history = new HealthHistory();
+        Assert.Equal(verdicts, string.Concat(checks.Select(check =>
+            (history = history.After(check == 'x' ? "x" : null, isStalled: false, new HealthSection())).Unhealthy ?? ".")));
+    }
+
+    [Fact]
+    public async Task A_node_without_a_quorum_stays_live_and_is_healthy_only_after_enough_checks()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(node => (node.Keys["health.check_interval"], node.Keys["health.healthy_threshold"]) = ("50ms", "99999"));
+        ObservedNode node = trio.Leader;
+        using var patience = new CancellationTokenSource(Eventually.Patience);
+        ValueTask<ConsensusEvent> elected = NextAsync(ConsensusEventKind.LeaderElected);
+        ValueTask<ConsensusEvent> healthy = NextAsync(ConsensusEventKind.NodeHealthy);
+
+        await trio.Nodes[1].StopAsync();
+        await trio.Nodes[2].StopAsync();
+        await node.AnswersAsync("health/ready", Fails);
+        await node.HoldsAsync("the warning", () => Task.FromResult(node.Log.Messages.Any(line => line.Contains("The node is unhealthy"))));
+        Assert.Equal(HttpStatusCode.OK, (await node.GetAsync("health/live")).Status);
+
+        await trio.Nodes[1].StartAsync();
+        await node.ReadyAsync();
+        Assert.Equal(Fails, (await node.GetAsync("health")).Status);
+        node.Change("health.healthy_threshold", "2");
+        await node.AnswersAsync("health", HttpStatusCode.OK);
+        await node.HoldsAsync(
+            "a degraded check", async () => (await node.Get<HealthCheckService>().CheckHealthAsync()).Status == HealthStatus.Degraded);
+        Assert.Equal(("n1", "n1"), ((await elected).NodeId, (await healthy).NodeId));
+
+        ValueTask<ConsensusEvent> NextAsync(ConsensusEventKind kind) =>
+            node.Consensus.WatchEventsAsync().FirstAsync(change => change.Kind == kind, patience.Token);
+    }
+
+    [Fact]
+    public async Task A_disk_that_hangs_ends_readiness_and_a_loop_that_hangs_ends_liveness()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["health.timeout"] = "500ms", ["health.check_interval"] = "50ms" } };
+        await node.StartAsync();
+        await node.ReadyAsync();
+        var end = new TaskCompletionSource();
+        try
+        {
+            node.Computer.OnSync = end.Task.Wait;
+            Task put = node.Stock.PutAsync(1).AsTask();
+            await node.HoldsAsync("the disk", async () => (await node.GetAsync("health/ready")).Text.Contains("waited for the disk"));
+            await node.AnswersAsync("health/live", HttpStatusCode.OK);
+            node.Computer.OnClock = end.Task.Wait;
+            await node.AnswersAsync("health/live", Fails);
+            Assert.Equal(0, await node.MetricAsync("ready"));
+            end.SetResult();
+            await put;
+        }
+        finally
+        {
+            end.TrySetResult();
+        }
+
+        await node.AnswersAsync("health/live", HttpStatusCode.OK);
+    }
+
+    [Fact]
+    public async Task The_grpc_probe_needs_no_key_and_a_watch_ends_with_the_node()
+    {
+        await using var node = new ObservedNode("n1")
+        {
+            Keys = { ["admin_api.enable_auth"] = "true", ["admin_api.api_key"] = "the administrator's" },
+        };
+        await node.StartAsync();
+        await node.ReadyAsync();
+        using var channel = GrpcChannel.ForAddress($"http://{node.PeerAddress}");
+        var health = new Grpc.Health.V1.Health.HealthClient(channel);
+        using AsyncServerStreamingCall<HealthCheckResponse> watch = health.Watch(new(), deadline: DateTime.UtcNow + Eventually.Patience);
+        Assert.Equal("Serving", await NextAsync());
+
+        node.Computer.Free = 1;
+        Assert.Equal("NotServing", await NextAsync());
+        Assert.Equal("Serving", $"{(await health.CheckAsync(new() { Service = "live" })).Status}");
+        RpcException unknown = await Assert.ThrowsAsync<RpcException>(() => health.CheckAsync(new() { Service = "x" }).ResponseAsync);
+        Assert.Equal(StatusCode.NotFound, unknown.StatusCode);
+        await node.StopAsync();
+        Assert.Null(await NextAsync());
+
+        async Task<string?> NextAsync() => await watch.ResponseStream.MoveNext() ? $"{watch.ResponseStream.Current.Status}" : null;
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using ReplicatedState.Client;
+
+namespace ReplicatedState.AspNetCore.Tests.Observability;
+
+public sealed class TraceTests : IDisposable
+{
+    private const string Machine = "traced";
+    private readonly ConcurrentQueue<Activity> _spans = new();
+    private readonly ActivityListener _listener;
+    private volatile bool _throws;
+
+    public TraceTests() => ActivitySource.AddActivityListener(_listener = new ActivityListener
+    {
+        ShouldListenTo = static source => source.Name == "ReplicatedState",
+        Sample = static (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+        ActivityStopped = span =>
+        {
+            if (span.GetTagItem("replicatedstate.group") is not Machine)
+                return;
+            _spans.Enqueue(span);
+            if (_throws && span.OperationName != "call")
+                throw new InvalidOperationException("The exporter is broken.");
+        },
+    });
+
+    [Fact]
+    public async Task A_command_of_a_remote_client_is_one_trace_with_every_stage_and_none_of_it_is_stored()
+    {
+        await using var trio = new ObservedTrio(Machine);
+        await trio.StartAsync(static node =>
+        {
+            Trace(node, "0");
+            node.Keys["raft.check_quorum"] = "false"; // a busy computer must not end the term
+        });
+        await using var client = new ReplicatedStateClient(new ReplicatedStateClientOptions { Endpoints = { trio.Leader.PeerAddress } });
+
+        await new StockClient(client.Machine(Machine)).PutAsync(1);
+
+        await trio.Leader.HoldsAsync("all spans", () => Task.FromResult(_spans.Count >= 8));
+        Activity call = _spans.Single(static span => span.OperationName == "call");
+        Activity propose = _spans.Single(span => span.ParentSpanId == call.SpanId);
+        Dictionary<string, Activity> stages = _spans.Where(span => span.ParentSpanId == propose.SpanId)
+            .ToDictionary(static span => $"{span.OperationName}{span.GetTagItem("replicatedstate.peer")}");
+        Assert.Equal(("propose", "n1"), (propose.OperationName, propose.GetTagItem("replicatedstate.node")));
+        Assert.Equal(["append", "apply", "commit", "replicaten2", "replicaten3", "sync"], stages.Keys.Order());
+        Assert.All(_spans, span => Assert.Equal(call.TraceId, span.TraceId));
+        Assert.True(stages["sync"].Duration <= stages["commit"].Duration);
+        Assert.True(stages["apply"].StartTimeUtc >= stages["commit"].StartTimeUtc + stages["commit"].Duration);
+
+        await trio.Leader.StopAsync();
+        foreach (byte[] file in Directory.GetFiles(trio.Leader.Data, "*", SearchOption.AllDirectories).Select(File.ReadAllBytes))
+        {
+            Assert.Equal(-1, file.AsSpan().IndexOf(Convert.FromHexString($"{call.TraceId}")));
+            Assert.Equal(-1, file.AsSpan().IndexOf(System.Text.Encoding.ASCII.GetBytes($"{call.TraceId}")));
+        }
+    }
+
+    [Fact]
+    public async Task The_sample_rate_selects_whole_traces_and_nothing_is_traced_until_it_is_enabled()
+    {
+        await using var node = new ObservedNode("n1") { Instance = Machine, Keys = { ["observability.tracing.sample_rate"] = "1" } };
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        Assert.Empty(_spans);
+
+        node.Change("observability.tracing.enabled", "true");
+        node.Change("observability.tracing.sample_rate", "0.25");
+        for (int i = 0; i < 1000; i++)
+            await node.Stock.LastAsync();
+
+        IGrouping<ActivityTraceId, string>[] traces = [.. _spans.GroupBy(static span => span.TraceId, static span => span.OperationName)];
+        Assert.InRange(traces.Length, 150, 350); // seven standard deviations
+        Assert.All(traces, static trace => Assert.Equal(["query", "call"], trace));
+    }
+
+    [Fact]
+    public async Task A_failed_command_marks_its_spans_and_a_listener_that_throws_does_not_stop_the_node()
+    {
+        await using var node = new ObservedNode("n1") { Instance = Machine };
+        Trace(node, "1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        _throws = true;
+
+        await Assert.ThrowsAsync<CommandFailedException>(() => node.Stock.PutAsync(-1).AsTask());
+
+        Assert.Equal(["propose", "call"], _spans.Where(span => span.Status == ActivityStatusCode.Error).Select(span => span.OperationName));
+        Assert.Equal(2, await node.Stock.PutAsync(2));
+        Assert.Single(node.Log.Messages, static line => line.Contains("a listener for spans threw"));
+    }
+
+    public void Dispose() => _listener.Dispose();
+
+    private static void Trace(ObservedNode node, string rate) =>
+        (node.Keys["observability.tracing.enabled"], node.Keys["observability.tracing.sample_rate"]) = ("true", rate);
+}
