@@ -24,9 +24,14 @@ public sealed class PackedFeed : IAsyncLifetime
 
     public async Task InitializeAsync()
     {
-        foreach (string package in Packages)
-            await new DotnetCommand().RunAsync(
-                Build.RepositoryRoot, "pack", package, "-c", Build.Configuration, "--no-build", "-o", Feed, "-v", "quiet");
+        // One run of MSBuild for all packages: each start costs more than packing.
+        string all = Path.Combine(_root, "pack.proj");
+        string projects = string.Join(
+            ';', Packages.Select(static package => Path.Combine(Build.RepositoryRoot, package, $"{Path.GetFileName(package)}.csproj")));
+        await File.WriteAllTextAsync(
+            all, $"""<Project><Target Name="Pack"><MSBuild Projects="{projects}" Targets="Pack" /></Target></Project>""");
+        await new DotnetCommand().RunAsync(
+            Build.RepositoryRoot, "pack", all, "-c", Build.Configuration, "--no-build", "-o", Feed, "-v", "quiet");
         await LeaveOutWhatIsNotServedAsync();
     }
 

@@ -61,7 +61,7 @@ internal sealed class DotnetCommand(string? home = null)
         start.Environment["DOTNET_NOLOGO"] = "1";
         // A build server would inherit the output streams and keep them open.
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
-        start.Environment["UseSharedCompilation"] = "false";
+        start.Environment.TryAdd("UseSharedCompilation", "false"); // .ci/run has a compiler server already
         // The MSBuild settings of the test host don't apply to this build.
         start.Environment.Remove("MSBuildSDKsPath");
         start.Environment.Remove("MSBUILD_EXE_PATH");
