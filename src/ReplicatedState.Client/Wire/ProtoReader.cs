@@ -28,7 +28,7 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> from)
             return false;
         }
 
-        ulong tag = Varint();
+        ulong tag = ReadVarint();
         _type = (WireType)(tag & 7);
         number = (int)(tag >> 3);
         if (tag > uint.MaxValue || number == 0)
@@ -38,7 +38,7 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> from)
 
     /// <summary>Reads the number in the current field.</summary>
     /// <exception cref="InvalidDataException">The field is no number.</exception>
-    public ulong Number() => _type == WireType.Varint ? Varint() : throw new InvalidDataException("A number was expected.");
+    public ulong Number() => _type == WireType.Varint ? ReadVarint() : throw new InvalidDataException("A number was expected.");
 
     /// <summary>Reads the bytes, text or nested message in the current field.</summary>
     /// <exception cref="InvalidDataException">The field has another type, or is truncated.</exception>
@@ -46,7 +46,7 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> from)
     {
         if (_type != WireType.Length)
             throw new InvalidDataException("Bytes were expected.");
-        ulong length = Varint();
+        ulong length = ReadVarint();
         return Take(length);
     }
 
@@ -57,13 +57,13 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> from)
         switch (_type)
         {
             case WireType.Varint:
-                Varint();
+                ReadVarint();
                 break;
             case WireType.Fixed64:
                 Take(8);
                 break;
             case WireType.Length:
-                Take(Varint());
+                Take(ReadVarint());
                 break;
             case WireType.Fixed32:
                 Take(4);
@@ -82,19 +82,12 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> from)
         return bytes;
     }
 
-    private ulong Varint()
+    private ulong ReadVarint()
     {
-        ulong value = 0;
-        for (int shift = 0; shift < 64; shift += 7)
-        {
-            if (_position == _from.Length)
-                throw new InvalidDataException("A number is incomplete.");
-            byte next = _from[_position++];
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
-                return value;
-        }
-
-        throw new InvalidDataException("A number has more than 64 bits.");
+        ReadOnlySpan<byte> rest = _from[_position..];
+        if (!Varint.TryRead(ref rest, out ulong value))
+            throw new InvalidDataException("A number is incomplete, or has more than 64 bits.");
+        _position = _from.Length - rest.Length;
+        return value;
     }
 }

@@ -1,4 +1,3 @@
-using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Unicode;
@@ -18,7 +17,7 @@ internal ref struct ProtoWriter(Span<byte> into)
     public readonly int Position => _position;
 
     /// <summary>Returns the encoded size of a number, in bytes.</summary>
-    public static int SizeOf(ulong value) => (((63 - BitOperations.LeadingZeroCount(value | 1)) * 9) + 73) / 64;
+    public static int SizeOf(ulong value) => Varint.Size(value);
 
     /// <summary>Returns the size of a number field, in bytes. For field numbers 1 to 15.</summary>
     public static int SizeOfField(ulong value) => value == 0 ? 0 : 1 + SizeOf(value);
@@ -45,8 +44,8 @@ internal ref struct ProtoWriter(Span<byte> into)
     {
         if (value == 0)
             return;
-        Varint((ulong)number << 3);
-        Varint(value);
+        WriteVarint((ulong)number << 3);
+        WriteVarint(value);
     }
 
     /// <summary>Writes a bytes field, unless it is empty.</summary>
@@ -72,19 +71,10 @@ internal ref struct ProtoWriter(Span<byte> into)
     /// <summary>Writes the tag and length of a nested message or bytes field. The content follows.</summary>
     public void Frame(int number, int length)
     {
-        Varint(((ulong)number << 3) | 2);
-        Varint((ulong)length);
+        WriteVarint(((ulong)number << 3) | 2);
+        WriteVarint((ulong)length);
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void Varint(ulong value)
-    {
-        while (value >= 0x80)
-        {
-            _into[_position++] = (byte)(value | 0x80);
-            value >>= 7;
-        }
-
-        _into[_position++] = (byte)value;
-    }
+    private void WriteVarint(ulong value) => _position += Varint.Write(_into[_position..], value);
 }

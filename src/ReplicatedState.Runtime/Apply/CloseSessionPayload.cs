@@ -1,5 +1,3 @@
-using ReplicatedState.Runtime.Memory;
-
 namespace ReplicatedState.Runtime.Apply;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using System.Text;
-using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Apply;
 

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text;
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Apply;

@@ -38,7 +38,7 @@ internal ref struct WireReader(in ReadOnlySequence<byte> bytes)
 
     public ulong Varint()
     {
-        if (Memory.Varint.TryRead(ref _reader, out ulong value))
+        if (ReplicatedState.Varint.TryRead(ref _reader, out ulong value))
             return value;
         throw _reader.End ? Truncated() : new WireFormatException("A number on the wire has more than 64 bits.");
     }

@@ -32,8 +32,8 @@ internal readonly ref struct WireWriter(FrameBuffer frame)
 
     public void Varint(ulong value)
     {
-        Span<byte> room = frame.GetSpan(Memory.Varint.SizeMax);
-        frame.Advance(Memory.Varint.Write(room, value));
+        Span<byte> room = frame.GetSpan(ReplicatedState.Varint.SizeMax);
+        frame.Advance(ReplicatedState.Varint.Write(room, value));
     }
 
     /// <summary>A number that may be negative. Small numbers take few bytes.</summary>

@@ -32,31 +32,31 @@ internal ref struct FramesReader(in ReadOnlySequence<byte> message, int frameSiz
     {
         while (!_reader.End)
         {
-            ulong tag = Varint();
+            ulong tag = ReadVarint();
             switch (tag)
             {
                 case DataTag:
-                    bytes = Take(Varint());
+                    bytes = Take(ReadVarint());
                     field = FramesField.Frame;
                     if (bytes.Length > frameSizeMax)
                         throw new WireFormatException(
                             $"A frame has {bytes.Length} bytes; transport.max_message_size allows {frameSizeMax}.");
                     return true;
                 case InflatedSizeTag:
-                    InflatedSize = Varint();
+                    InflatedSize = ReadVarint();
                     break;
                 case DeflatedTag:
-                    bytes = Take(Varint());
+                    bytes = Take(ReadVarint());
                     field = FramesField.Deflated;
                     return true;
                 case FrameSizeMaxTag:
-                    FrameSizeMax = Varint();
+                    FrameSizeMax = ReadVarint();
                     break;
                 case WholeSizeTag:
-                    WholeSize = Varint();
+                    WholeSize = ReadVarint();
                     break;
                 case PartTag:
-                    bytes = Take(Varint());
+                    bytes = Take(ReadVarint());
                     field = FramesField.Part;
                     return true;
                 default:
@@ -76,13 +76,13 @@ internal ref struct FramesReader(in ReadOnlySequence<byte> message, int frameSiz
         switch (tag & 7)
         {
             case 0:
-                Varint();
+                ReadVarint();
                 break;
             case 1:
                 Take(8);
                 break;
             case 2:
-                Take(Varint());
+                Take(ReadVarint());
                 break;
             case 5:
                 Take(4);
@@ -101,18 +101,7 @@ internal ref struct FramesReader(in ReadOnlySequence<byte> message, int frameSiz
         return bytes;
     }
 
-    private ulong Varint()
-    {
-        ulong value = 0;
-        for (int shift = 0; shift < 64; shift += 7)
-        {
-            if (!_reader.TryRead(out byte next))
-                throw new WireFormatException("A number is incomplete.");
-            value |= (ulong)(next & 0x7F) << shift;
-            if (next < 0x80)
-                return value;
-        }
-
-        throw new WireFormatException("A number has more than 64 bits.");
-    }
+    private ulong ReadVarint() => Varint.TryRead(ref _reader, out ulong value)
+        ? value
+        : throw new WireFormatException("A number is incomplete, or has more than 64 bits.");
 }

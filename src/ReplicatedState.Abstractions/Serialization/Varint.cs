@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace ReplicatedState.Runtime.Memory;
+namespace ReplicatedState;
 
 /// <summary>
 /// Unsigned LEB128, the format of integers in the payloads of entries and on the wire: seven bits per byte, the lowest first. The top bit
