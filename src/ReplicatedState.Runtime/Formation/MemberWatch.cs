@@ -52,8 +52,8 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
             if (peer.Greeting is { Cluster: null } && view.MemberOf(peer.Id) is null)
                 handshake.Refusals.Tell(
                     "",
-                    $"'{peer.Name}' waits to be taken in, and this node is alone in its cluster: it was formed without the configured "
-                    + $"peers. Add them, one after the other: IClusterAdmin.AddMemberAsync(\"{peer.Name}\").");
+                    $"'{peer.Name}' waits to be taken in, and this node is alone in its cluster. Add the configured peers, "
+                    + $"one after the other: POST /consensus/cluster/nodes, or IClusterAdmin.AddMemberAsync(\"{peer.Name}\").");
         }
     }
 

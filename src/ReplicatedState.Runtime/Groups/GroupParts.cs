@@ -135,7 +135,7 @@ internal sealed class GroupParts
         Succession = new Succession(node, view, Core, Reports);
         Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
-        Membership = new MembershipChanges(node, group, Core, Succession);
+        Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
         Status = new StatusReport(
             node,

@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -12,6 +13,27 @@ public sealed class QuarantineTests : IDisposable
     public QuarantineTests() => Reset();
 
     public void Dispose() => Reset();
+
+    [Fact]
+    public void A_second_node_that_computes_another_state_from_the_log_is_reinstalled_before_it_votes()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode first = cluster.Leader;
+        Add(cluster, 3);
+        DivergingTally.Divergence = 1;
+        TestNode second = cluster.AddNewcomer();
+        second.Machines = [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<DivergingTally>())];
+        second.Start();
+
+        TestNode.Order order = first.Administer(AdministrationAction.AddMember, second.Name);
+        cluster.RunUntil(() => order.Outcome is not null);
+        cluster.RunFor(2000);
+
+        Assert.Equal(AdministrationStatus.Done, order.Outcome!.Status);
+        Assert.Null(first.Group()!.Quarantine);
+        Assert.Equal(1, second.Group()!.SnapshotsInstalled);
+        Assert.Equal(3, second.Query(Tally.TotalOf("a"), ReadConsistency.Local).Number);
+    }
 
     [Fact]
     public void A_follower_that_diverges_is_quarantined_until_its_state_is_reinstalled()

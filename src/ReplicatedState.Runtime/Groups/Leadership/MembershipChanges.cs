@@ -5,8 +5,14 @@ using ReplicatedState.Runtime.SystemGroup;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>The leader changes the group's configuration to match the cluster's records.</summary>
-internal sealed class MembershipChanges(NodeContext node, ClusterGroup group, RaftCore core, Succession succession)
+internal sealed class MembershipChanges(
+    NodeContext node, ClusterGroup group, RaftCore core, Succession succession, LeaderComparison comparison)
 {
+    /// <summary>For how many election timeouts a learner's hash is awaited. A learner whose machine is halted never sends one.</summary>
+    private const int HashPatience = 5;
+
+    private (ulong Index, long AtMs) _awaited;
+
     /// <summary>Proposes the next configuration change towards the cluster's records, if this node leads.</summary>
     public void Follow(MembershipStep step)
     {
@@ -30,5 +36,20 @@ internal sealed class MembershipChanges(NodeContext node, ClusterGroup group, Ra
 
     /// <summary>A learner that doesn't answer at the moment would enlarge every quorum without helping to reach it.</summary>
     private bool IsCaughtUp(RaftId learner) =>
-        core.HasCaughtUp(learner) && core.ProgressOf(learner) is { State: ProgressState.Replicate, RecentlyActive: true };
+        core.HasCaughtUp(learner)
+        && core.ProgressOf(learner) is { State: ProgressState.Replicate, RecentlyActive: true }
+        && (core.Status.Configuration.Voters.Length > 1 || HasSameState(learner));
+
+    /// <summary>
+    /// A sole voter has no majority against a second one that computes another state from the log: both would go into quarantine. As long
+    /// as that one is a learner, it is outvoted and gets the leader's state.
+    /// </summary>
+    private bool HasSameState(RaftId learner)
+    {
+        ulong index = core.ConfigurationAt(core.Status.Last.Index).Index;
+        long nowMs = core.Clock.MonotonicMs;
+        if (_awaited.Index != index)
+            _awaited = (index, nowMs);
+        return comparison.Agrees(learner, index) ?? nowMs - _awaited.AtMs >= (long)HashPatience * node.Options.Raft.ElectionTimeoutMaxMs;
+    }
 }

@@ -17,7 +17,7 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
 
     public string NoMajority(in Verdict verdict) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)} and {verdict.At.Hash:x32} on the leader, "
+        $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)}, "
         + $"the voters differ, and no majority has the same. It isn't known which state is right, so none of them answers. Decide whose "
         + $"state to keep, stop that node, delete {files.PathOf(group.Id)} there, and start it again: the others reinstall from it.");
 

@@ -131,6 +131,14 @@ internal sealed class LeaderComparison
         return new StateComparison(_own.State.Index, _own.State.Hash, equal, differing, silent);
     }
 
+    /// <summary>Whether a member has this leader's apply hash at an index or later; null if that isn't known.</summary>
+    public bool? Agrees(RaftId member, ulong index)
+    {
+        if (_applied.Differs(member) || !IsTrusted(member))
+            return false;
+        return _applied.EqualAt(member).Index >= index ? true : null;
+    }
+
     private bool IsTrusted(RaftId member) => _reports.StandingOf(member) is ReplicaStanding.Trusted or ReplicaStanding.Doubted;
 
     private HashComparison ComparisonOf(HashKind hash) => hash == HashKind.Apply ? _applied : _states;
