@@ -36,8 +36,10 @@ internal static class ConfigurationLayers
         // In environment variables and JSON, an empty value means "not set".
         if (provider.TryGet(path, out string? text) && !string.IsNullOrWhiteSpace(text) && segments.Count > 0)
             into.Add(new ConfiguredValue(segments, text, (provider as ConsensusFileProvider)?.PlaceOf(path) ?? origin));
+        // A key may be written with its sections, as the manual does. The dots in a caller's name are part of it.
+        bool isName = segments is [_, var last] && KeyName.Normalize(last) == "users";
         foreach (string child in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase))
-            Collect(provider, ConfigurationPath.Combine(path, child), [.. segments, child], origin, into);
+            Collect(provider, ConfigurationPath.Combine(path, child), [.. segments, .. isName ? [child] : child.Split('.')], origin, into);
     }
 
     private static List<ConfiguredValue> ReadMerged(IConfiguration configuration)

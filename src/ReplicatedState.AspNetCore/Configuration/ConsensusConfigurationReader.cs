@@ -42,6 +42,7 @@ internal static class ConsensusConfigurationReader
             Apply(value, into, report);
         WarnOfOtherStores(effective.Keys, report);
         WarnOfOtherSections(configuration, report);
+        WarnOfUnindentedKeys(configuration, report);
         return effective.Count > 0 || into.Peers.Count > 0;
     }
 
@@ -60,6 +61,19 @@ internal static class ConsensusConfigurationReader
                 && (name == "replicatedstate" || NearestName.Of(section.Key, [Section]) is not null);
             if (isMisspelt || section.Key.StartsWith(Section + '.', StringComparison.OrdinalIgnoreCase))
                 report.Warn($"'{section.Key}' isn't read: the node's section is called '{Section}', with its keys inside");
+        }
+    }
+
+    /// <summary>Warns about keys of the node that stand beside its section in one of its own files.</summary>
+    private static void WarnOfUnindentedKeys(IConfiguration configuration, ConfigurationReport report)
+    {
+        foreach (ConsensusFileProvider file in (configuration as IConfigurationRoot)?.Providers.OfType<ConsensusFileProvider>() ?? [])
+        {
+            foreach (string path in configuration.AsEnumerable().Select(static setting => setting.Key))
+            {
+                if (file.TryGet(path, out _) && Keys.TryGetValue(KeyName.NormalizePath(path.Replace(':', '.')), out ConsensusKey? key))
+                    report.Warn($"{key.Path} stands outside of the section '{Section}', so the node ignores it (in {file.PlaceOf(path)})");
+            }
         }
     }
 

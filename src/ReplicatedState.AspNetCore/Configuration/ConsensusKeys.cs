@@ -86,6 +86,7 @@ internal static class ConsensusKeys
         Text("security.ca_file", o => o.Security.CaFile, (o, v) => o.Security.CaFile = v),
         Switch("security.skip_verify", o => o.Security.SkipVerify, (o, v) => o.Security.SkipVerify = v),
         Text("security.cluster_token", o => o.Security.ClusterToken, (o, v) => o.Security.ClusterToken = v),
+        Text("security.accepted_token", o => o.Security.AcceptedToken, (o, v) => o.Security.AcceptedToken = v),
         Time("security.connection_max_age", o => o.Security.ConnectionMaxAge, (o, v) => o.Security.ConnectionMaxAge = v),
         Switch("security.rollout", o => o.Security.Rollout, (o, v) => o.Security.Rollout = v),
 

@@ -14,6 +14,7 @@ internal static class SecurityRules
         ValidateCallers(options, report);
         SecuritySection security = options.Security;
         RequireLength("security.cluster_token", security.ClusterToken, report);
+        RequireLength("security.accepted_token", security.AcceptedToken, report);
         bool isLocal = options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address));
         if (security.Rollout && !security.UsesTls && security.ClusterToken.Length == 0)
             report.Warn("security.rollout has no effect: nothing is being introduced");
@@ -88,7 +89,7 @@ internal static class SecurityRules
         }
 
         if (!hasCredentials)
-            report.Refuse("admin_api.enable_auth: nobody could call this node: set admin_api.api_key");
+            report.Refuse("admin_api.enable_auth: no caller could identify itself: set admin_api.api_key");
         if (options.Peers.Count > 1
             && !options.Security.EnableMtls
             && options.Security.ClusterToken.Length == 0

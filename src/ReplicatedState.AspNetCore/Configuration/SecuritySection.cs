@@ -44,6 +44,9 @@ public sealed class SecuritySection
     /// </summary>
     public string ClusterToken { get; set; } = "";
 
+    /// <summary>A second token that other nodes may use, while <see cref="ClusterToken"/> is changed. Empty, the default: none.</summary>
+    public string AcceptedToken { get; set; } = "";
+
     /// <summary>
     /// How long a TLS connection is used, so that renewed certificates come into use. Nodes and clients open the next connection before,
     /// and lose no call. A connection that lasts twice as long is closed. At least 1 s. Default: 24 hours.

@@ -25,30 +25,46 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
     public async ValueTask<(Caller? Caller, string Problem)> AuthenticateAsync(HttpContext context)
     {
         ConnectionIdentity? connection = context.Features.Get<ConnectionIdentity>();
-        if (MemberOf(context, connection) is { } member)
-            return (member, "");
+        string? proof = context.Request.Headers[NodeToken.Header];
+        if (security.NodeOf(connection, proof) is { } name && await IsMemberAsync(name, context.RequestAborted).ConfigureAwait(false))
+            return (new Caller(name, AccessRole.Admin, IsMember: true), "");
         if (!IsRequired)
             return (ByCertificate(connection) is { } named ? named with { Role = AccessRole.Admin } : Caller.Anonymous, "");
         if (CredentialOf(context.Request, out string problem) is { } credential)
             return await ByCredentialAsync(credential).ConfigureAwait(false);
+        if (proof is not null)
+            problem = $"Node '{security.NodeName}' doesn't recognise the node that passed the call on: it must be a member, "
+                + "with the same security.cluster_token or admin_api.api_key.";
         return (ByCertificate(connection) ?? ByApplication(context.User), problem);
     }
 
-    /// <summary>Another node that passes on a call of its own client.</summary>
-    private Caller? MemberOf(HttpContext context, ConnectionIdentity? connection)
+    /// <summary>Calls <paramref name="revoke"/> when a caller's role or key changes. A stream is authenticated only once.</summary>
+    public IDisposable? Watch(string name, Action revoke)
     {
-        string? proof = context.Request.Headers[NodeToken.Header];
-        return proof is not null && security.NodeOf(connection, proof) is { } name && IsMember(name)
-            ? new Caller(name, AccessRole.Admin, IsMember: true)
-            : null;
+        if (EntryOf(name) is not { } before)
+            return null;
+        return ChangeToken.OnChange(live.NextChange, () =>
+        {
+            if (EntryOf(name) is not { } after || (after.Role, after.ApiKey) != (before.Role, before.ApiKey))
+                revoke();
+        });
     }
 
     /// <summary>
-    /// Whether a node with a certificate is a member, not only a client of the same authority. A node that has just started hasn't read the
-    /// cluster's records, and can't execute anything yet.
+    /// Whether a node that passes on a call is a member, not only a client of the same authority. A node that has just started knows the
+    /// configured peers; for other names it waits until it has read the cluster's records.
     /// </summary>
-    private bool IsMember(string name) =>
-        node.Status.Members is var members && (members.Count == 0 || members.Any(member => member.Name == name));
+    private async ValueTask<bool> IsMemberAsync(string name, CancellationToken cancellationToken)
+    {
+        while (node.Status is { Members.Count: 0, State: NodeState.Waiting or NodeState.Running })
+        {
+            if (configuration.Options.Peers.Any(peer => peer.Id == name))
+                return true;
+            await Task.Delay(configuration.Options.Raft.HeartbeatInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+        }
+
+        return node.Status.Members.Any(member => member.Name == name);
+    }
 
     private static string? CredentialOf(HttpRequest request, out string problem)
     {
@@ -109,10 +125,10 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
         return new Caller(user.Identity.Name ?? user.FindFirst("sub")?.Value ?? "user", role);
     }
 
-    private AccessRole UserNamed(string name) =>
-        live.Current.AdminApi.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } known
-            ? RoleNamed(known.Role)
-            : AccessRole.None;
+    private AccessRole UserNamed(string name) => EntryOf(name) is { } known ? RoleNamed(known.Role) : AccessRole.None;
+
+    private UserEntry? EntryOf(string name) =>
+        live.Current.AdminApi.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private static AccessRole Highest(AccessRole a, AccessRole b) => a > b ? a : b;
 

@@ -23,24 +23,24 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     private readonly TlsConnector? _tls;
 
     /// <exception cref="InvalidConfigurationException">A certificate file is missing or unusable.</exception>
-    public NodeSecurity(NodeConfiguration configuration, ILogger<NodeSecurity> logger)
+    public NodeSecurity(NodeConfiguration configuration, LiveOptions live, ILogger<NodeSecurity> logger)
     {
         ConsensusOptions options = configuration.Options;
         _options = options.Security;
         NodeName = configuration.NodeName;
-        _peers = new NodeToken(_options.ClusterToken, options.ClusterId, configuration.NodeName);
+        _peers = new NodeToken(_options.ClusterToken, options.ClusterId, NodeName, () => [_options.AcceptedToken]);
 
         // Nodes pass commands on to the leader. Where callers must identify themselves,
         // the API key that all nodes share can stand for them.
         string secret = _options.ClusterToken.Length > 0 ? _options.ClusterToken : options.AdminApi.ApiKey;
-        _calls = new NodeToken(secret, options.ClusterId, configuration.NodeName);
+        _calls = new NodeToken(secret, options.ClusterId, NodeName, () => OtherSecretsOfCalls(live.Current.AdminApi));
         if (!_options.UsesTls)
             return;
         Certificates = new CertificateStore(
             new CertificateFiles(_options.CertFile, _options.KeyFile, _options.KeyPassword, _options.CaFile),
             TimeProvider.System,
             problem => LogNotReloaded(logger, problem),
-            NameProblemOf);
+            certificates => NameProblemOf(certificates) ?? (Certificates is null ? null : RenewalProblemOf(certificates)));
         _tls = new TlsConnector(Certificates, _options.SkipVerify, checksHost: !_options.EnableMtls);
     }
 
@@ -122,12 +122,31 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     public string? AnswerProof => _peers.HasSecret ? _peers.Prove(Answering) : null;
 
     /// <summary>Returns the name of the node that sends a client's call; null if it doesn't prove to be one.</summary>
-    public string? NodeOf(ConnectionIdentity? identity, string? proof)
+    public string? NodeOf(ConnectionIdentity? identity, string? proof) =>
+        _calls.Verify(Calling, proof)
+        ?? (NodeToken.NameIn(proof) is { } name
+            && identity is { Problem: null }
+            && identity.Names.Contains(name, StringComparer.OrdinalIgnoreCase) ? name : null);
+
+    /// <summary>Where an API key stands for the nodes, every administrator's key does, so that the key can be changed.</summary>
+    private IEnumerable<string> OtherSecretsOfCalls(AdminApiSection callers) =>
+        (_options.ClusterToken.Length > 0 || _options.EnableMtls) && !_options.Rollout
+            ? [_options.AcceptedToken]
+            : callers.Users.Where(static user => CallerAuthentication.RoleNamed(user.Role) == AccessRole.Admin)
+                .Select(static user => user.ApiKey)
+                .Concat([callers.ApiKey, _options.AcceptedToken]);
+
+    /// <summary>A running node keeps its certificate rather than take one that the others would refuse at the next connection.</summary>
+    private string? RenewalProblemOf(CertificateSet certificates)
     {
-        string? name = _calls.Verify(Calling, proof);
-        if (name is null || _calls.HasSecret)
-            return name;
-        return identity is { Problem: null } && identity.Names.Contains(name, StringComparer.OrdinalIgnoreCase) ? name : null;
+        if (_options.SkipVerify || certificates.Own is not { } own)
+            return null;
+        using var presented = new X509Chain();
+        presented.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
+        string? problem = CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: true, null);
+        // Without ca_file, callers may trust an authority that this computer doesn't.
+        bool counts = certificates.Authorities is not null || own.TargetCertificate.NotAfter < TimeProvider.System.GetLocalNow().DateTime;
+        return problem is not null && counts ? $"Others would refuse this node: {problem}." : null;
     }
 
     /// <summary>With mutual TLS, the other nodes accept only a certificate with this node's name.</summary>

@@ -32,7 +32,8 @@ internal sealed partial class PeerPortGuard(
             return;
         }
 
-        if (context.Request.Path.Value?.StartsWith(PeerService, StringComparison.Ordinal) == true)
+        // Routing ignores letter case, so this check must too.
+        if (context.Request.Path.Value?.StartsWith(PeerService, StringComparison.OrdinalIgnoreCase) == true)
         {
             PeerProof? proof = security.CheckPeer(connection, context.Request.Headers[NodeToken.Header], out string? refusal);
             if (refusal is not null)
@@ -51,6 +52,8 @@ internal sealed partial class PeerPortGuard(
             return;
         }
 
+        using IDisposable? revocation =
+            callers.IsRequired && context.Features.Get<ClientIdentity>() is { } client ? callers.Watch(client.Name, context.Abort) : null;
         await next(context).ConfigureAwait(false);
     }
 

@@ -16,19 +16,19 @@ public sealed class ClientSecurityOptions
     /// The client's certificate with its private key, for nodes that require one (<c>security.cert_file</c>): a PEM file, with the key in
     /// the same file or in <see cref="KeyFile"/>, or a PFX file. Empty, the default: none.
     /// </summary>
-    public string CertFile { get; set; } = "";
+    public string CertFile { get; set => field = value ?? ""; } = "";
 
     /// <summary>The private key in PEM, if it isn't in <see cref="CertFile"/> (<c>security.key_file</c>).</summary>
-    public string KeyFile { get; set; } = "";
+    public string KeyFile { get; set => field = value ?? ""; } = "";
 
     /// <summary>The password of the private key or of the PFX file (<c>security.key_password</c>).</summary>
-    public string KeyPassword { get; set; } = "";
+    public string KeyPassword { get; set => field = value ?? ""; } = "";
 
     /// <summary>
     /// The certificates of the authorities that issue the nodes' certificates, in PEM (<c>security.ca_file</c>). Empty, the default: the
     /// authorities that this computer trusts.
     /// </summary>
-    public string CaFile { get; set; } = "";
+    public string CaFile { get; set => field = value ?? ""; } = "";
 
     /// <summary>
     /// Whether to accept every certificate of a node (<c>security.skip_verify</c>). The connection is then encrypted, and may end at an
@@ -45,7 +45,7 @@ public sealed class ClientSecurityOptions
     /// <summary>
     /// An API key, or the source's token: sent to the nodes as <c>Authorization: Bearer …</c>. Empty, the default: none.
     /// </summary>
-    public string ApiKey { get; set; } = "";
+    public string ApiKey { get; set => field = value ?? ""; } = "";
 
     /// <summary>
     /// Returns the current bearer token, for tokens that expire. Called for every connection, and replaces <see cref="ApiKey"/>.

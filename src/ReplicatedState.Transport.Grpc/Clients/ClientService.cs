@@ -175,7 +175,7 @@ internal sealed partial class ClientService(GrpcTransport transport, IRequestSin
 
     /// <summary>The name in the request counts only if a member of the cluster sends it, for a caller of its own.</summary>
     private static string NameOf(ClientIdentity caller, NodeRequest call) =>
-        caller.IsMember && call.Caller.Length > 0 ? call.Caller : caller.Name;
+        !caller.IsMember ? caller.Name : call.Caller.Length > 0 ? call.Caller : "anonymous";
 
     private static string? RefusalOf(ClientIdentity caller, RequestKind kind) =>
         kind is RequestKind.Command or RequestKind.OpenSession or RequestKind.CloseSession ? caller.Refusal : null;

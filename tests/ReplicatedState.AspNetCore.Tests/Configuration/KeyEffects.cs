@@ -96,6 +96,7 @@ internal static class KeyEffects
         new("security.skip_verify", "true", e => e.Security.SkipVerify, true),
         new("security.connection_max_age", "1h", e => e.Security.ConnectionMaxAge, TimeSpan.FromHours(1)),
         new("security.cluster_token", "a secret of all nodes", e => e.ProofsForPeers(), 1),
+        new("security.accepted_token", "the next secret of all", e => e.Security.AcceptedToken, "the next secret of all"),
         new("security.rollout", "true", e => e.Security.Rollout, true),
         KeyEffect.Refused("admin_api.enable_auth", "true", "set admin_api.api_key"),
         new("admin_api.api_key", "the administrator's", e => e.Callers.ApiKey, "the administrator's"),

@@ -12,6 +12,20 @@ public sealed class YamlFileTests
     private const string Plain = "consensus:\n  node_id: n1\n  raft:\n    heartbeat_interval: 50ms\n";
 
     [Theory]
+    [InlineData("consensus:\n  security:\n    cluster_token: ${EMPTY}\n", "line 3: ${EMPTY} is empty")]
+    [InlineData("consensus:\n  node_id: n1\nraft:\n  pre_vote: no\n", "line 3: 'raft' doesn't stand inside")]
+    [InlineData("consensus:\n  node_id: n1\n  cluster_id: c\n  raft:\n\tpre_vote: no\n", "line 5: the line is indented with a tab")]
+    [InlineData("consensus:\n  node_id: n1\n  http_port: 1\n  cluster_id: c\n\tbootstrap: auto\n", "line 5: the line is indented with a tab")]
+    public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
+        Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
+
+    [Fact]
+    public void An_unindented_key_that_could_be_the_applications_gets_a_warning() => Assert.Contains(
+        "storage.path stands outside of the section 'consensus', so the node ignores it (in test.yaml, line 6)",
+        Read(Plain + "storage:\n  path: /data\n").Report.Warnings);
+
+    [Theory]
+    [InlineData("consensus:\n  node_id: n1\n  raft.heartbeat_interval: 50ms\n")]
     [InlineData("consensus:\r\n  node_id: n1\r\n  raft:\r\n    heartbeat_interval: 50ms\r\n")]
     [InlineData("# a comment\n---\nconsensus: # another\n  node_id: 'n1'\n\n  raft: {heartbeat_interval: \"50ms\"}\n...\n")]
     [InlineData("consensus:\n  node_id:\tn1\t# after a tab\n  raft:\n    heartbeat_interval: 50ms   ")]

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.AspNetCore.Configuration;
@@ -76,7 +77,7 @@ public sealed class CertificateFileTests : IDisposable
             "/missing/node.pem (security.cert_file) can't be used: the file doesn't exist.", Refusal(), StringComparison.Ordinal);
 
         string Refusal() => Assert.Throws<InvalidConfigurationException>(() => new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []), loggers.CreateLogger<NodeSecurity>())).Message;
+            new NodeConfiguration(options, NodeAddresses.Of(options), []), new LiveOptions(new ConfigurationManager(), []), loggers.CreateLogger<NodeSecurity>())).Message;
     }
 
     [Fact]
@@ -89,7 +90,7 @@ public sealed class CertificateFileTests : IDisposable
         using var loggers = new RecordedWarnings();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(12));
         var security = new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []), loggers.CreateLogger<NodeSecurity>());
+            new NodeConfiguration(options, NodeAddresses.Of(options), []), new LiveOptions(new ConfigurationManager(), []), loggers.CreateLogger<NodeSecurity>());
         using var watch = new CertificateWatch(security, time, loggers.CreateLogger<CertificateWatch>());
         await watch.StartAsync(CancellationToken.None);
         Assert.Empty(loggers.Messages);

@@ -15,6 +15,7 @@ internal static class ConsensusFiles
 
     private const string Argument = "config";
     private static readonly string[] DefaultNames = ["consensus.yaml", "consensus.yml", "consensus.json"];
+    private static readonly EnumerationOptions AnyCase = new() { MatchCasing = MatchCasing.CaseInsensitive };
 
     /// <summary>Adds a file after those that were added before.</summary>
     public static void Add(IList<IConfigurationSource> sources, ConsensusFileSource file) => sources.Insert(EndOfFiles(sources), file);
@@ -27,7 +28,9 @@ internal static class ConsensusFiles
     public static void AddFound(IConfigurationBuilder configuration, string? contentRoot, string? named)
     {
         IList<IConfigurationSource> sources = configuration.Sources;
-        string[] found = contentRoot is null ? [] : [.. DefaultNames.Where(name => Path.Exists(Path.Combine(contentRoot, name)))];
+        string[] found = !Directory.Exists(contentRoot)
+            ? []
+            : [.. DefaultNames.SelectMany(name => Directory.GetFileSystemEntries(contentRoot, name, AnyCase)).Select(Path.GetFileName)!];
         if (found.Length > 1)
             throw new InvalidConfigurationException($"{contentRoot} has {string.Join(" and ", found)}: keep one of them.");
         if ((ArgumentOf(configuration) ?? named) is { Length: > 0 } file)

@@ -15,7 +15,7 @@ internal sealed class SettingValues
         .Append("peers")
         .Select(static path => KeyName.Normalize(path.Split('.')[0]))];
 
-    private static readonly string[] Protecting = [KeyName.Normalize("security"), KeyName.Normalize("admin_api")];
+    private static readonly string[] OnlyOurs = ["security", "adminapi", "raft", "election"];
     private static readonly HashSet<string> Paths = [.. ConsensusKeys.All.Select(static key => KeyName.NormalizePath(key.Path))];
 
     private readonly string _file;
@@ -54,9 +54,6 @@ internal sealed class SettingValues
     /// </summary>
     private void RefuseKeysOutsideOfTheSection(SettingMap top)
     {
-        // These sections protect the node. Beside its section, where an application has its own settings, nothing would read them.
-        if (top.Entries.FirstOrDefault(static entry => Protecting.Contains(KeyName.Normalize(entry.Key)) && HasKeyOf(entry)) is { } lost)
-            throw Outside(lost);
         if (top.Defaults.Count == 0
             && !top.Entries.Any(static entry => IsSection(entry.Key))
             && top.Entries.FirstOrDefault(static entry => NearestName.Of(entry.Key, ["consensus"]) is not null) is { } misspelt)
@@ -65,6 +62,9 @@ internal sealed class SettingValues
             && !top.Entries.Any(static entry => IsSection(entry.Key) && entry.Value is not SettingText { Text: null })
             && top.Entries.FirstOrDefault(static entry => Keys.Contains(KeyName.Normalize(entry.Key))) is { } stray)
             throw Outside(stray);
+        // Beside the node's section nothing would read these. Names such as 'storage' may be the application's, and get a warning.
+        if (top.Entries.FirstOrDefault(static entry => OnlyOurs.Contains(KeyName.Normalize(entry.Key)) && HasKeyOf(entry)) is { } lost)
+            throw Outside(lost);
     }
 
     private InvalidConfigurationException Outside(SettingEntry entry) => Mistake(
@@ -88,6 +88,11 @@ internal sealed class SettingValues
                 break;
             case SettingText { Text: { } text }:
                 Values[path] = Expand(text, node.Line);
+                if (KeyName.Normalize(path).EndsWith("securityclustertoken", StringComparison.Ordinal)
+                    && string.IsNullOrWhiteSpace(Values[path])
+                    && text.StartsWith("${", StringComparison.Ordinal)
+                    && !text.Contains(":-", StringComparison.Ordinal))
+                    throw Mistake(node.Line, $"{text} is empty, so the cluster would be open: set the variable, or remove the key");
                 _lines[path] = node.Line;
                 break;
         }

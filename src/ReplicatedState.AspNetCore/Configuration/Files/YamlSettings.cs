@@ -126,8 +126,9 @@ internal sealed class YamlSettings
         string[] lines = _text.TrimEnd().Split('\n');
         int first = Math.Clamp((int)error.Start.Line, 1, lines.Length);
 
-        // The parser reports a tab at the end of what came before it.
-        for (int line = first; line <= Math.Min(lines.Length, (int)error.End.Line + 1); line++)
+        // The parser reports a tab at the end of what came before it, or without a place.
+        int last = error.Message.Contains("tab", StringComparison.OrdinalIgnoreCase) ? lines.Length : (int)error.End.Line + 1;
+        for (int line = first; line <= Math.Min(lines.Length, last); line++)
         {
             string text = lines[line - 1];
             if (text[..^text.TrimStart().Length].Contains('\t', StringComparison.Ordinal))
