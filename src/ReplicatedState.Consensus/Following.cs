@@ -118,7 +118,7 @@ public sealed partial class RaftCore
             SentAtMs = m.SentAtMs,
             WallClockMs = Clock.WallMs,
             PromiseMs = _config.LeasePromiseMs,
-            Priority = _config.Priority,
+            Priority = WaivesPriority ? 0 : _config.Priority,
         });
     }
 

@@ -18,6 +18,9 @@ public sealed partial class RaftCore
     private int _betterVoters;
     private int _healthyChecksNeeded;
 
+    /// <summary>Whether this node reports priority 0, so that no leader transfers leadership to it because of its priority.</summary>
+    public bool WaivesPriority { get; set; }
+
     /// <summary>
     /// Ticks that this node waits beyond its election timeout, so that better voters campaign first. They apply once after a leader is
     /// lost.

@@ -1,4 +1,7 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Administration;
 
@@ -83,6 +86,55 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
     /// <inheritdoc/>
     public ValueTask RetireMachineAsync(string group, CancellationToken cancellationToken = default) =>
         DoAsync(new AdministrationOrder(AdministrationAction.RetireMachine) { Group = Named(group) }, cancellationToken);
+
+    /// <summary>
+    /// Drains this node, or ends that, and returns at once. A drained node transfers its leaderships and leads only while no other voter
+    /// can. It still votes, stores and answers calls. A restart ends the drain.
+    /// </summary>
+    /// <exception cref="NodeStoppedException">The node doesn't run.</exception>
+    public void SetDrained(bool isDrained) => node.RunningParts.Node.IsDrained = isDrained;
+
+    /// <summary>
+    /// Writes a snapshot of every group on this node, and opens them as one file for <c>rsctl snapshot restore</c>. It holds every write
+    /// that was acknowledged before the call. <see cref="TimeoutMs"/> applies to each group.
+    /// </summary>
+    /// <param name="allowStale">Whether what this node has applied is enough. Then no quorum is needed.</param>
+    /// <param name="cancellationToken">Ends the waiting.</param>
+    /// <exception cref="NoLeaderException">No leader confirmed that this node's state is recent.</exception>
+    /// <exception cref="AdministrationRefusedException">A machine doesn't run here, or its state isn't trusted.</exception>
+    public async ValueTask<Backup> OpenBackupAsync(bool allowStale = false, CancellationToken cancellationToken = default)
+    {
+        NodeParts parts = node.RunningParts;
+        if (parts.View.State.ClusterId is null)
+            throw new NoLeaderException(parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.");
+        var indexes = new SortedDictionary<GroupId, ulong>();
+        foreach (ClusterGroup group in parts.View.State.Groups.Values)
+            indexes[group.Id] = await SnapshotAsync(group.Name).ConfigureAwait(false);
+        // The records come last, so that they know the machine versions of the other snapshots.
+        indexes[GroupId.System] = await SnapshotAsync(SystemMachine.MachineName).ConfigureAwait(false);
+        return parts.Data.OpenBackup(indexes);
+
+        async Task<ulong> SnapshotAsync(string group)
+        {
+            ulong recent = allowStale
+                ? 0
+                : await ReadBarrier.PassAsync(node, parts.Node, group, TimeoutMs).WaitAsync(cancellationToken).ConfigureAwait(false);
+            var order = new AdministrationOrder(AdministrationAction.TakeSnapshot) { Group = group, IndexMin = recent };
+            return (await AskAsync(order, cancellationToken).ConfigureAwait(false)).Index;
+        }
+    }
+
+    /// <summary>Describes entries of this node's log. It reads from the disk on the caller's thread, at most about 4 MiB.</summary>
+    /// <param name="group">The machine instance, "system" for group 0; null for the only machine.</param>
+    /// <param name="from">The first index, or the log's first if that is higher; null for the last entries.</param>
+    /// <param name="count">How many entries at most; 1 or more. A page ends after 1000.</param>
+    /// <param name="withArguments">Whether the arguments of commands are included.</param>
+    /// <exception cref="AdministrationRefusedException">The node has no such group, or the entries can't be read.</exception>
+    public LogPage ReadLog(string? group, ulong? from, int count, bool withArguments)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
+        return node.RunningParts.Data.ReadLog(group, from, count, withArguments);
+    }
 
     private static string Named(string name)
     {

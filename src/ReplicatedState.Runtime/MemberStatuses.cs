@@ -19,6 +19,7 @@ internal static class MemberStatuses
                 member.Name, member.Id, member.PeerAddress, member.HttpAddress, self, self || peer is { IsConnected: true })
             {
                 Machines = member.Machines,
+                BehaviorLevel = member.KnownBehaviorLevel,
                 Standing = member.Standing,
                 Labels = member.Labels,
                 Reconnects = peer?.Reconnects ?? 0,

@@ -149,6 +149,8 @@ internal sealed class NodeParts
 
     public StorageWorker Storage { get; }
 
+    public NodeData Data => new(Node, View, Groups, Machines, _directory, _store);
+
     public ShardSet Shards { get; }
 
     public Supervisor Supervisor { get; }

@@ -98,6 +98,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 parts.Storage.Operations)
             {
                 LowSpace = parts.Space.Refusal,
+                IsDrained = node.IsDrained,
                 WaitReason = parts.Supervisor.WaitReason,
                 UptimeMs = _services.Clock.MonotonicMs - _startedAtMs,
                 OpenResults = parts.Cursors.Count,
@@ -299,6 +300,8 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                     replica.Status with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
         };
     }
+
+    internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
 
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 

@@ -66,6 +66,10 @@ public sealed class Persist
     public static Persist OfForcedEntries(HardState hardState, ReadOnlySpan<Entry> entries, ulong? replaceFrom) =>
         OfFirstEntries(hardState, entries, replaceFrom);
 
+    /// <summary>An operation that begins an empty log at a snapshot, for a restore while no node runs.</summary>
+    public static Persist OfSnapshot(HardState hardState, SnapshotMeta snapshot) =>
+        new() { HardState = hardState, Snapshot = snapshot, MustSync = true, Attested = snapshot.Position };
+
     internal void Clear()
     {
         Token = 0;

@@ -30,4 +30,7 @@ public sealed record AdministrationOrder(AdministrationAction Action)
 
     /// <summary>How long the caller waits, in milliseconds; 1 or more.</summary>
     public int TimeoutMs { get; init; } = 30_000;
+
+    /// <summary>TakeSnapshot: the lowest index that the snapshot may have. This order is never sent to another node.</summary>
+    internal ulong IndexMin { get; init; }
 }

@@ -12,7 +12,7 @@ internal sealed class SnapshotOrders(NodeContext node)
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica replica, GroupStatus status, long nowMs)
     {
         if (open.SnapshotIndex == 0)
-            (open.SnapshotIndex, open.TroubleBefore) = (status.Applied, status.SnapshotTrouble);
+            (open.SnapshotIndex, open.TroubleBefore) = (Math.Max(status.Applied, open.Order.IndexMin), status.SnapshotTrouble);
         if (open.SnapshotIndex == 0)
             return null;
         if (status.SnapshotIndex >= open.SnapshotIndex)

@@ -52,6 +52,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>True once the node has stopped: from then on nothing is sent, written or answered, except for refusals.</summary>
     public bool IsStopped => Volatile.Read(ref _isStopped);
 
+    /// <summary>Whether an operator has drained the node, so that it leads only if no other voter can. Any thread.</summary>
+    public bool IsDrained { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>The message for waiting callers when the node stops.</summary>
     public string StopSentence =>
         Failure is null ? $"Node {Options.Name} is stopping." : $"Node {Options.Name} stopped itself: {Failure.Sentence}";

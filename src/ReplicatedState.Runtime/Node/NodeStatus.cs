@@ -58,6 +58,9 @@ public sealed record NodeStatus(
     /// </summary>
     public string? WaitReason { get; init; }
 
+    /// <summary>Whether an operator has drained it: it isn't ready, and leads only if no other voter can.</summary>
+    public bool IsDrained { get; init; }
+
     /// <summary>For how many milliseconds the node has been running.</summary>
     public long UptimeMs { get; init; }
 
@@ -106,4 +109,7 @@ public sealed record MemberStatus(string Name, Consensus.RaftId Id, string PeerA
 
     /// <summary>How often the asked node has opened its stream to it again.</summary>
     public long Reconnects { get; init; }
+
+    /// <summary>The newest behaviour level that its release knows, as in its last greeting.</summary>
+    public int BehaviorLevel { get; init; }
 }

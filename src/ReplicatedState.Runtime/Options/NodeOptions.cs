@@ -126,7 +126,7 @@ public sealed record NodeOptions
             throw new InvalidConfigurationException($"Invalid configuration: {sentence}.");
     }
 
-    private static bool IsName(string? name) =>
+    internal static bool IsName(string? name) =>
         name is { Length: >= 1 and <= NameLengthMax } && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_');
 
     /// <summary>Whether a text has the form <c>host:port</c>.</summary>

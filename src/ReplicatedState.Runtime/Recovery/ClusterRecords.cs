@@ -16,13 +16,17 @@ internal sealed class ClusterRecords : IApplyObserver
     private const int WindowEntries = 64;
     private const long WindowBytes = 1024 * 1024;
 
+    /// <summary>A replica of the system group that has applied nothing.</summary>
+    public static GroupMachine NewReplica() =>
+        new(GroupId.System, StateMachineDefinition.Of<SystemMachine>(), GroupGenesis.System, new ClusterRecords());
+
     /// <summary>Rebuilds the records up to and including the entry at <paramref name="last"/>.</summary>
     /// <exception cref="StorageFailedException">The records can't be rebuilt; the message says why.</exception>
     public static SystemState At(ILogStore store, SnapshotStore snapshots, ulong last)
     {
         StoredGroup stored = store.Load(GroupId.System);
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
-        var group = new GroupMachine(GroupId.System, StateMachineDefinition.Of<SystemMachine>(), GroupGenesis.System, new ClusterRecords());
+        GroupMachine group = NewReplica();
         if (stored.Snapshot.Index > 0)
         {
             StoredSnapshot file = snapshots.Find(GroupId.System, stored.Snapshot.Position)

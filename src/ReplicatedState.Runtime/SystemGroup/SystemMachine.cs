@@ -47,7 +47,7 @@ public sealed class SystemMachine : IReplicatedStateMachine<SystemMachine>
     public SystemState State
     {
         get => Volatile.Read(ref _state);
-        private set => Volatile.Write(ref _state, value);
+        internal set => Volatile.Write(ref _state, value);
     }
 
     /// <inheritdoc/>

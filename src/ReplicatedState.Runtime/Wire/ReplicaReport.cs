@@ -9,7 +9,7 @@ namespace ReplicatedState.Runtime.Wire;
 /// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="SnapshotIndex">The index of the member's newest snapshot.</param>
-/// <param name="Refusal">Why it takes no entries, as a message; empty while it takes them.</param>
+/// <param name="Refusal">Why it takes no entries or no leadership, as a message; empty while it takes both.</param>
 internal readonly record struct ReplicaReport(GroupId Group, ulong SnapshotIndex, string Refusal) : IFrameBody
 {
     /// <summary>Whether its state is trusted.</summary>

@@ -50,7 +50,7 @@ internal sealed class LeaderReport(
     private ReplicaReport Write(long nowMs)
     {
         string? halted = machine.WhyHalted;
-        return new ReplicaReport(group.Id, log.Snapshot.Index, space.Refusal ?? "")
+        return new ReplicaReport(group.Id, log.Snapshot.Index, space.Refusal ?? (node.IsDrained ? Succession.Drained : ""))
         {
             Standing = halted is null ? trust.ReportedStanding : ReplicaStanding.Quarantined,
             Distrust = halted ?? trust.Sentence,

@@ -10,7 +10,13 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class Succession(NodeContext node, ClusterView view, RaftCore core, MemberReports reports)
 {
+    /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
+    public const string Drained = "it is drained (rsctl node undrain ends that).";
+
     private long _leadsSinceMs;
+
+    /// <summary>Whether this node has led long enough for the members that are up to have reported.</summary>
+    public bool HasReports(long nowMs) => nowMs - _leadsSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>The role or the leader has changed.</summary>
     public void OnLeaderChanged(long nowMs) => _leadsSinceMs = nowMs;
@@ -27,7 +33,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
         if (core.Role != RaftRole.Leader)
             return "This node doesn't lead the group.";
         if (targetName is null)
-            return core.StepDown() ? null : "No other voter is near enough to take over.";
+            return core.StepDown(IsUndrained) || core.StepDown() ? null : "No other voter is near enough to take over.";
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
         if (target.IsNone)
             return $"The cluster has no member '{targetName}'.";
@@ -44,6 +50,8 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>
     public void TransferToFit(bool mustTakeEntries, long nowMs) => core.StepDown(voter => IsFit(voter, mustTakeEntries, nowMs));
 
+    private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
+
     private bool IsFit(RaftId voter, bool mustTakeEntries, long nowMs) =>
         reports.StandingOf(voter) == ReplicaStanding.Trusted
         && reports.IsAround(voter, nowMs)
@@ -56,7 +64,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     private string? WhyUnfit(RaftId member)
     {
         long now = core.Clock.MonotonicMs;
-        if (now - _leadsSinceMs >= node.Options.Raft.ElectionTimeoutMinMs
+        if (HasReports(now)
             && !reports.IsAround(member, now)
             && core.ProgressOf(member) is not { RecentlyActive: true })
             return "it doesn't answer.";

@@ -6,8 +6,8 @@ using ReplicatedState.Runtime.Space;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Gives leadership up when this node can't serve the group: its disk is nearly full, or its machine is halted or outdated. Takes it over
-/// from a leader whose release can't know that.
+/// Gives leadership up when this node can't serve the group: its disk is nearly full, its machine is halted or outdated, or it is drained.
+/// Takes it over from a leader whose release can't know that.
 /// </summary>
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
@@ -22,6 +22,7 @@ internal sealed class Yielding(
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
     private long _nextWithoutVersionMs;
+    private long _nextWhereDrainedMs;
     private long _takeOverAtMs = long.MaxValue;
 
     /// <summary>Checks all reasons.</summary>
@@ -29,6 +30,7 @@ internal sealed class Yielding(
     {
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
+        YieldWhereDrained(nowMs);
         YieldWithoutVersion(nowMs);
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
@@ -50,6 +52,19 @@ internal sealed class Yielding(
             return false;
         nextMs = nowMs + node.Options.Raft.ElectionTimeoutMaxMs;
         return true;
+    }
+
+    /// <summary>
+    /// A drained node still campaigns, because it may be the only voter whose log has every committed entry. If it wins, it passes
+    /// leadership on. Writes wait during a transfer, so there is a pause after each attempt.
+    /// </summary>
+    private void YieldWhereDrained(long nowMs)
+    {
+        bool isDrained = core.WaivesPriority = node.IsDrained;
+        if (!isDrained || core.Role != RaftRole.Leader || nowMs < _nextWhereDrainedMs || !succession.HasReports(nowMs))
+            return;
+        _nextWhereDrainedMs = nowMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs);
+        succession.TransferToFit(mustTakeEntries: true, nowMs);
     }
 
     /// <summary>

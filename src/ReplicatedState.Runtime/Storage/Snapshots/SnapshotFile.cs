@@ -14,6 +14,14 @@ internal static class SnapshotFile
     public static StoredSnapshot Verify(IDisk disk, string path)
     {
         using IStorageFile file = disk.Open(path, FileOpenMode.Existing);
+        return Verify(file);
+    }
+
+    /// <summary>Checks a file that is open.</summary>
+    /// <exception cref="InvalidSnapshotException">It is damaged or unfinished.</exception>
+    public static StoredSnapshot Verify(IStorageFile file)
+    {
+        string path = file.Path;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var reader = new Reader(file, hash, file.Length - SnapshotFileFormat.FooterBytes);
 

@@ -90,6 +90,28 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// </summary>
     public IStorageFile OpenFile(StoredSnapshot snapshot) => disk.Open(snapshot.Path, FileOpenMode.Existing);
 
+    /// <summary>
+    /// Opens the snapshot at an index as it is, or the one that has replaced it meanwhile. The file stays readable until it is disposed.
+    /// </summary>
+    /// <exception cref="StorageFailedException">There is no such file, or it can't be opened.</exception>
+    internal IStorageFile OpenFrom(GroupId group, ulong index)
+    {
+        while (true)
+        {
+            string path = Files(group).Where(file => file.Position.Index >= index)
+                .OrderBy(file => file.Position.Index).FirstOrDefault().Path
+                ?? throw new StorageFailedException($"The snapshot of group {group} at {index} is missing from {DirectoryOf(group)}.");
+            try
+            {
+                return disk.Open(path, FileOpenMode.Existing);
+            }
+            catch (StorageFailedException) when (!disk.FileExists(path))
+            {
+                // It was replaced between the listing and now.
+            }
+        }
+    }
+
     /// <summary>Removes the snapshots below a position. Call it when the metadata of the snapshot there is durable.</summary>
     public void DeleteOlder(GroupId group, LogPosition than) =>
         Delete(group, [.. Files(group).Where(file => file.Position.Index < than.Index).Select(file => file.Path)]);

@@ -1,0 +1,70 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Administration;
+
+public sealed class DrainTests
+{
+    [Fact]
+    public void A_drained_node_of_the_highest_priority_gets_leadership_back_only_after_the_drain()
+    {
+        var cluster = new TestCluster(3);
+        TestNode preferred = cluster.Nodes[1];
+        preferred.Options = preferred.Options with { Raft = TestCluster.Raft with { Priority = 5 } };
+        cluster.Nodes.ForEach(static node => node.Start());
+        cluster.RunUntil(() => preferred.Leads() && preferred.Leads(SystemMachine.MachineName));
+
+        SetDrained(preferred, true);
+        cluster.RunUntil(() => cluster.IsSettled && !preferred.Leads() && !preferred.Leads(SystemMachine.MachineName));
+        AssertNoElection(cluster);
+
+        SetDrained(preferred, false);
+        cluster.RunUntil(() => preferred.Leads());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_drained_follower_is_no_successor(int follower)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        SetDrained(followers[follower], true);
+        cluster.RunFor(1_000);
+        ulong term = cluster.Leader.Group()!.Term;
+
+        TestNode.Order transfer = cluster.Leader.Administer(AdministrationAction.TransferLeadership, followers[follower].Name);
+        cluster.RunUntil(() => transfer.Outcome is not null);
+        Assert.Contains("can't take over: it is drained", transfer.Outcome!.Message, StringComparison.Ordinal);
+
+        cluster.Leader.Administer(AdministrationAction.TransferLeadership);
+        cluster.RunUntil(() => followers[1 - follower].Leads());
+        Assert.Equal(term + 1, followers[1 - follower].Group()!.Term);
+    }
+
+    [Fact]
+    public void Drained_nodes_elect_and_keep_a_leader_when_no_other_voter_is_left()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        foreach (TestNode follower in cluster.Nodes.Where(static node => !node.Leads()))
+            SetDrained(follower, true);
+        cluster.Leader.Kill();
+        cluster.RunUntil(() => cluster.IsSettled);
+        AssertNoElection(cluster);
+
+        TestCall write = cluster.Leader.Command(Tally.Add("a", 3));
+        cluster.RunUntil(() => write.IsComplete);
+        Assert.Equal(3, write.Number);
+    }
+
+    private static void SetDrained(TestNode node, bool isDrained) => new ClusterAdmin(node.Running!).SetDrained(isDrained);
+
+    private static void AssertNoElection(TestCluster cluster)
+    {
+        ulong term = cluster.Leader.Group()!.Term;
+        cluster.RunFor(5_000);
+        Assert.Equal(term, cluster.Leader.Group()!.Term);
+    }
+}
