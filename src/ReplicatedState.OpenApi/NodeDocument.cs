@@ -98,7 +98,10 @@ internal sealed class NodeDocument
         _json.WriteStartObject("responses");
         _json.WriteStartObject(route.Status);
         _json.WriteString("description", "Done");
-        WriteContent("application/json", result ?? (() => _json.WriteRawValue("""{"type":"object"}""")));
+        if (route.IsDownload)
+            WriteContent("application/octet-stream", () => _json.WriteRawValue("""{"type":"string","format":"binary"}"""));
+        else
+            WriteContent("application/json", result ?? (() => _json.WriteRawValue("""{"type":"object"}""")));
         _json.WriteEndObject();
         _json.WriteStartObject("default");
         _json.WriteString("description", "Refused; see 'code' and 'detail'");
@@ -126,6 +129,8 @@ internal sealed class NodeDocument
             WriteParameter("id", "path", isRequired: true);
         if (isCall && _machines.Count > 1)
             WriteParameter("machine", "query", isRequired: true);
+        foreach (string name in route.Query)
+            WriteParameter(name, "query", isRequired: false);
         _json.WriteEndArray();
     }
 

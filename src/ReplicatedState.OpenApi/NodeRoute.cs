@@ -18,6 +18,16 @@ internal sealed record NodeRoute(string Method, string Path, string Summary, str
     private const string TransferBody =
         """{"type":"object","required":["target_node_id"],"properties":{"target_node_id":{"type":"string"}}}""";
 
+    private const string VersionBody = """{"type":"object","required":["version"],"properties":{"version":{"type":"integer"}}}""";
+
+    private const string LevelBody = """{"type":"object","properties":{"level":{"type":"integer"}}}""";
+
+    /// <summary>The names of its optional parameters in the URL.</summary>
+    public IReadOnlyList<string> Query { get; init; } = [];
+
+    /// <summary>Whether it answers with a file.</summary>
+    public bool IsDownload { get; init; }
+
     /// <summary>All routes but those for commands and queries.</summary>
     public static IReadOnlyList<NodeRoute> All { get; } =
     [
@@ -44,5 +54,13 @@ internal sealed record NodeRoute(string Method, string Path, string Summary, str
         new("post", "/leader/stepdown", "Transfers leadership to the closest voter"),
         new("post", "/leadership/stepdown", "Transfers leadership to the closest voter"),
         new("post", "/snapshot", "Writes a snapshot on the asked node"),
+        new("post", "/cluster/nodes/{id}/drain", "Makes the asked node give up its leaderships, and not ready") { Query = ["timeout"] },
+        new("post", "/cluster/nodes/{id}/undrain", "Ends the drain of the asked node"),
+        new("get", "/upgrade", "The versions in effect, and those that the members have"),
+        new("post", "/upgrade/version", "Puts a machine version into effect", VersionBody) { Query = ["group", "timeout"] },
+        new("post", "/upgrade/level", "Puts a behaviour level into effect", LevelBody) { Query = ["timeout"] },
+        new("post", "/compare", "Compares the states of all replicas") { Query = ["group", "timeout"] },
+        new("post", "/backup", "The snapshots of all groups as one file") { Query = ["allow_stale", "timeout"], IsDownload = true },
+        new("get", "/log", "Entries of the asked node's log") { Query = ["group", "from", "limit", "arguments"] },
     ];
 }

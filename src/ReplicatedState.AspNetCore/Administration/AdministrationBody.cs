@@ -70,6 +70,13 @@ internal sealed class AdministrationBody
             : throw new InvalidCommandException($"'{name}' is {value.GetRawText()}, and must be a number from 1 to 65535.")
         : throw new InvalidCommandException($"The body has no '{name}'.");
 
+    /// <summary>A whole number; null if it is missing.</summary>
+    public int? Number(string name, int min) => _members.TryGetValue(KeyName.Normalize(name), out JsonElement value)
+        ? value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out int number) && number >= min
+            ? number
+            : throw new InvalidCommandException($"'{name}' is {value.GetRawText()}, and must be a whole number of {min} or more.")
+        : null;
+
     /// <summary>True or false; false if it is missing.</summary>
     public bool Flag(string name) => _members.TryGetValue(KeyName.Normalize(name), out JsonElement value)
         && value.ValueKind switch

@@ -80,12 +80,13 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     /// <summary>
     /// The group of a change. A node without machines has only the system group; with several machines, the cluster asks for the name.
     /// </summary>
-    private string? NameOf(string? group) => group ?? (machines.Count == 0 ? SystemMachine.MachineName : null);
+    public string? NameOf(string? group) => group ?? (machines.Count == 0 ? SystemMachine.MachineName : null);
 
-    private ClusterAdmin Within(TimeSpan timeout) => new(node) { TimeoutMs = (int)Math.Clamp(timeout.TotalMilliseconds, 1, int.MaxValue) };
+    /// <summary>Administers the cluster with a time limit for each request.</summary>
+    public ClusterAdmin Within(TimeSpan timeout) => new(node) { TimeoutMs = (int)Math.Clamp(timeout.TotalMilliseconds, 1, int.MaxValue) };
 
     /// <summary>Waits until this node has learnt of a change that is done.</summary>
-    private static async ValueTask LearnAsync(Func<bool> isKnown, CancellationToken cancellationToken)
+    public static async ValueTask LearnAsync(Func<bool> isKnown, CancellationToken cancellationToken)
     {
         for (TimeSpan waited = default; !isKnown() && waited < LearnTimeout; waited += LookInterval)
             await Task.Delay(LookInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);

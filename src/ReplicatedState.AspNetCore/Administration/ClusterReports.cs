@@ -43,3 +43,18 @@ internal sealed record SnapshotReport(string Message, ulong Index, ulong Term, l
 
 /// <summary>A change that goes on without its caller. <c>status</c> is <c>running</c>, <c>done</c> or <c>failed</c>.</summary>
 internal sealed record ChangeReport(string Message, string ChangeId, string NodeId, string Status, string? Code, string? Error);
+
+/// <summary>The response to the beginning and the end of a drain.</summary>
+internal sealed record DrainReport(string Message, string NodeId, bool Drained);
+
+/// <summary>The response of <c>POST /consensus/compare</c>: all states are equal at the index.</summary>
+internal sealed record ComparisonReport(string Message, ulong Index);
+
+/// <summary>The response of <c>GET /consensus/upgrade</c>. Machines are listed by the names of their groups.</summary>
+internal sealed record UpgradeReport(VersionReport BehaviorLevel, IReadOnlyDictionary<string, VersionReport> Machines);
+
+/// <summary>A version or level: the one in effect, the newest that all members have, and the newest of each; 0 for none.</summary>
+internal sealed record VersionReport(int InEffect, int Available, IReadOnlyDictionary<string, int> Members);
+
+/// <summary>The response to an activation.</summary>
+internal sealed record ActivationReport(string Message);

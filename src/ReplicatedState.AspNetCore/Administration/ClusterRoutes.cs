@@ -33,6 +33,19 @@ internal static class ClusterRoutes
         Change(routes, AccessRole.Operator, "/snapshot", static (requests, context) => requests.SnapshotAsync(context));
         routes.MapDelete("/cluster/nodes/{id}", Guarded<ChangeRequests>(static (requests, context) => requests.RemoveAsync(context)))
             .RequireRole(AccessRole.Admin, changesCluster: true);
+
+        Change<DrainRequests>(routes, AccessRole.Operator, "/cluster/nodes/{id}/drain", static (node, context) => node.DrainAsync(context));
+        Change<DrainRequests>(routes, AccessRole.Operator, "/cluster/nodes/{id}/undrain", static (node, context) => node.EndAsync(context));
+        Change<UpgradeRequests>(routes, AccessRole.Admin, "/upgrade/version", static (upgrade, context) => upgrade.VersionAsync(context));
+        Change<UpgradeRequests>(routes, AccessRole.Admin, "/upgrade/level", static (upgrade, context) => upgrade.LevelAsync(context));
+        routes.MapGet("/upgrade", Guarded<UpgradeRequests>(static (upgrade, context) => upgrade.StatusAsync(context)))
+            .RequireRole(AccessRole.Viewer);
+        Change<DataRequests>(routes, AccessRole.Operator, "/compare", static (data, context) => data.CompareAsync(context));
+
+        // These two expose all data, so they are guarded and audited like changes.
+        Change<DataRequests>(routes, AccessRole.Admin, "/backup", static (data, context) => data.BackupAsync(context));
+        routes.MapGet("/log", Guarded<DataRequests>(static (data, context) => data.LogAsync(context)))
+            .RequireRole(AccessRole.Admin, changesCluster: true);
     }
 
     private static void Read(IEndpointRouteBuilder routes, string path, Func<ReadRequests, HttpContext, Task> answer) =>
@@ -40,7 +53,11 @@ internal static class ClusterRoutes
 
     private static void Change(
         IEndpointRouteBuilder routes, AccessRole role, string path, Func<ChangeRequests, HttpContext, Task> answer) =>
-        routes.MapPost(path, Guarded(answer)).RequireRole(role, changesCluster: true);
+        Change<ChangeRequests>(routes, role, path, answer);
+
+    private static void Change<TRequests>(
+        IEndpointRouteBuilder routes, AccessRole role, string path, Func<TRequests, HttpContext, Task> answer)
+        where TRequests : notnull => routes.MapPost(path, Guarded(answer)).RequireRole(role, changesCluster: true);
 
     private static RequestDelegate Guarded<TRequests>(Func<TRequests, HttpContext, Task> answer)
         where TRequests : notnull => async context =>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
@@ -25,6 +26,15 @@ internal static class RequestParameters
         "1" => true,
         "0" => false,
         { } text => throw new InvalidCommandException($"The parameter '{name}' is '{text}', and must be true or false."),
+    };
+
+    /// <summary>A parameter that is a whole number; null if it is missing.</summary>
+    /// <exception cref="InvalidCommandException">It is none, or too low.</exception>
+    public static ulong? Number(this HttpRequest request, string name, ulong min) => request.Parameter(name) switch
+    {
+        null => null,
+        { } text when ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out ulong value) && value >= min => value,
+        { } text => throw new InvalidCommandException($"The parameter '{name}' is '{text}', and must be a whole number of {min} or more."),
     };
 
     /// <summary>How long the caller waits.</summary>

@@ -31,6 +31,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return status.Failure?.Sentence ?? status.WaitReason ?? $"The node is {status.State.ToString().ToLowerInvariant()}.";
         if ((status.WaitReason ?? status.LowSpace) is { } trouble)
             return trouble;
+        if (status.IsDrained)
+            return $"The node is drained. A restart ends that, or: rsctl node undrain {configuration.NodeName}";
         foreach (GroupStatus group in status.Groups.Where(group => !LacksMachine(group, status)))
         {
             if (GroupFailure(group, status) is { } reason)

@@ -160,6 +160,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<OpenChanges>();
         services.AddSingleton<ReadRequests>();
         services.AddSingleton<ChangeRequests>();
+        services.AddSingleton<DataRequests>().AddSingleton<DrainRequests>().AddSingleton<UpgradeRequests>();
         services.AddSingleton<ClusterFeed>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClusterFeed>());
         services.AddSingleton<ConsensusParts>();

@@ -21,6 +21,11 @@ namespace ReplicatedState.AspNetCore.Status;
 [JsonSerializable(typeof(TransferReport))]
 [JsonSerializable(typeof(SnapshotReport))]
 [JsonSerializable(typeof(ChangeReport))]
+[JsonSerializable(typeof(DrainReport))]
+[JsonSerializable(typeof(ComparisonReport))]
+[JsonSerializable(typeof(UpgradeReport))]
+[JsonSerializable(typeof(ActivationReport))]
+[JsonSerializable(typeof(Runtime.Administration.LogPage))]
 internal sealed partial class StatusJson : JsonSerializerContext
 {
     /// <summary>Writes quotation marks and non-ASCII text unescaped, because operators read the output.</summary>

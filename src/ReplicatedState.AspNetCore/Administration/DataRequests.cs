@@ -1,0 +1,79 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Status;
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Recovery;
+
+namespace ReplicatedState.AspNetCore.Administration;
+
+/// <summary>Answers requests about the replicated data as a whole: a backup, the log, and a comparison of the states.</summary>
+internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataRequests> logger)
+{
+    private const ulong DefaultEntries = 100;
+    private static readonly TimeSpan ElectionWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(250);
+
+    public async Task BackupAsync(HttpContext context)
+    {
+        await AdministrationBody.ReadAsync(context).ConfigureAwait(false);
+        using Backup backup = await OpenBackupAsync(context).ConfigureAwait(false);
+        context.Response.ContentType = "application/octet-stream";
+        context.Response.ContentLength = backup.Length;
+        context.Response.Headers.CacheControl = "no-store";
+        try
+        {
+            await backup.WriteToAsync(context.Response.Body, context.RequestAborted).ConfigureAwait(false);
+        }
+        catch (StorageFailedException failure)
+        {
+            // The status is sent already, so only a broken connection tells the caller.
+            LogBackupFailed(logger, failure.Message);
+            context.Abort();
+        }
+    }
+
+    public Task LogAsync(HttpContext context)
+    {
+        HttpRequest request = context.Request;
+        LogPage page = cluster.Within(ClusterChanges.DefaultTimeout).ReadLog(
+            cluster.NameOf(request.Group()),
+            request.Number("from", min: 0),
+            int.CreateSaturating(request.Number("limit", min: 1) ?? DefaultEntries),
+            request.Flag("arguments", otherwise: false));
+        context.Response.Headers.CacheControl = "no-store";
+        return context.Response.WriteAsJsonAsync(page, StatusJson.Readable.LogPage, cancellationToken: context.RequestAborted);
+    }
+
+    public async Task CompareAsync(HttpContext context)
+    {
+        await AdministrationBody.ReadAsync(context).ConfigureAwait(false);
+        ulong index = await cluster.Within(context.Request.Timeout(ClusterChanges.DefaultTimeout))
+            .CompareStatesAsync(cluster.NameOf(context.Request.Group()), context.RequestAborted).ConfigureAwait(false);
+        await context.Response.WriteAsJsonAsync(
+            new ComparisonReport("all states are equal", index),
+            StatusJson.Readable.ComparisonReport,
+            cancellationToken: context.RequestAborted).ConfigureAwait(false);
+    }
+
+    /// <summary>Backups run unattended, so an election must not make one fail.</summary>
+    private async Task<Backup> OpenBackupAsync(HttpContext context)
+    {
+        TimeSpan timeout = context.Request.Timeout(ClusterChanges.SnapshotTimeout);
+        bool allowStale = context.Request.Flag("allow_stale", otherwise: false);
+        long start = TimeProvider.System.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                return await cluster.Within(timeout).OpenBackupAsync(allowStale, context.RequestAborted).ConfigureAwait(false);
+            }
+            catch (NoLeaderException) when (TimeProvider.System.GetElapsedTime(start) < (timeout < ElectionWait ? timeout : ElectionWait))
+            {
+                await Task.Delay(RetryInterval, TimeProvider.System, context.RequestAborted).ConfigureAwait(false);
+            }
+        }
+    }
+
+    [LoggerMessage(9102, LogLevel.Error, "A backup was broken off: {Reason} Check this node's disk, and save from another node")]
+    private static partial void LogBackupFailed(ILogger logger, string reason);
+}
