@@ -17,4 +17,16 @@ internal static class ExitCode
 
     /// <summary>The command makes a permanent change and was called without a confirmation.</summary>
     public const int NotConfirmed = 4;
+
+    /// <summary>No node answered, or the cluster has no leader.</summary>
+    public const int Unavailable = 5;
+
+    /// <summary>The credentials are missing or wrong, or their role doesn't suffice.</summary>
+    public const int Denied = 6;
+
+    /// <summary>A change was requested and its end wasn't seen. It may continue.</summary>
+    public const int OutcomeUnknown = 7;
+
+    /// <summary>A signal ended the command, as shells report it for Ctrl+C.</summary>
+    public const int Interrupted = 130;
 }

@@ -1,10 +1,26 @@
 using System.CommandLine;
 using ReplicatedState.Cli;
+using ReplicatedState.Cli.Cluster;
+using ReplicatedState.Cli.Diagnosis;
 using ReplicatedState.Cli.Recover;
 using ReplicatedState.Cli.Snapshots;
 
-var root = new RootCommand("Administers a cluster of ReplicatedState nodes.") { RecoverCommand.Create(), SnapshotCommand.Create() };
-ParseResult parsed = root.Parse(args);
+var root = new RootCommand("Administers a cluster of ReplicatedState nodes.")
+{
+    StatusCommand.Create(),
+    MemberCommand.Create(),
+    LeaderCommand.Create(),
+    NodeCommand.Create(),
+    SnapshotCommand.Create(),
+    UpgradeCommand.Create(),
+    new Command("check", "Checks a disk, or the states of the replicas.") { CheckDisk.Create(), CheckState.Create() },
+    new Command("log", "Reads the replicated log.") { DumpLog.Create() },
+    new Command("debug", "Collects what a report of a problem needs.") { DebugBundle.Create() },
+    RecoverCommand.Create(),
+};
+GlobalOptions.AddTo(root);
+// A key or a name may begin with @, which would otherwise name a file of arguments.
+ParseResult parsed = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
 if (parsed.Errors.Count > 0)
 {
     foreach (System.CommandLine.Parsing.ParseError error in parsed.Errors)
@@ -13,4 +29,4 @@ if (parsed.Errors.Count > 0)
     return ExitCode.Usage;
 }
 
-return parsed.Invoke();
+return await parsed.InvokeAsync();

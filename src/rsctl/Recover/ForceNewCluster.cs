@@ -1,7 +1,7 @@
 using System.CommandLine;
+using ReplicatedState.Cli.Output;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
-using ReplicatedState.Storage.ZoneTree;
 
 namespace ReplicatedState.Cli.Recover;
 
@@ -12,9 +12,7 @@ internal static class ForceNewCluster
     {
         var data =
             new Option<DirectoryInfo>("--data") { Description = "The surviving node's data directory (storage.path).", Required = true };
-        var store =
-            new Option<string>("--store") { Description = "The log store of the directory.", DefaultValueFactory = static _ => "zonetree" };
-        store.AcceptOnlyFromAmong("zonetree", "journal");
+        Option<string> store = LogStores.CreateOption();
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be kept, and change nothing." };
         var yes = new Option<bool>("--yes") { Description = "Confirm the recovery. The other members must be lost permanently." };
         var acceptEmpty =
@@ -27,6 +25,7 @@ internal static class ForceNewCluster
             data, store, dryRun, yes, acceptEmpty,
         };
         command.SetAction(parsed => Run(
+            GlobalOptions.PrinterOf(parsed),
             parsed.GetRequiredValue(data).FullName,
             parsed.GetRequiredValue(store),
             parsed.GetValue(dryRun),
@@ -35,14 +34,14 @@ internal static class ForceNewCluster
         return command;
     }
 
-    private static int Run(string path, string storeType, bool dryRun, bool confirmed, bool acceptEmpty)
+    private static int Run(Printer printer, string path, string storeType, bool dryRun, bool confirmed, bool acceptEmpty)
     {
         bool begun = false;
         try
         {
             using ForcedRecovery recovery = ForcedRecovery.Open(
-                LocalDisk.ForThisSystem(), path, directory => OpenStore(directory, storeType));
-            PlanReport.Write(recovery.Plan, Console.Out);
+                LocalDisk.ForThisSystem(), path, directory => LogStores.OpenExisting(directory, storeType));
+            printer.Print(PlanReport.ToJson(recovery.Plan), to => PlanReport.Write(recovery.Plan, to));
             if (dryRun)
                 return ExitCode.Done;
             if (!confirmed)
@@ -54,7 +53,7 @@ internal static class ForceNewCluster
 
             begun = true;
             recovery.Carry(acceptEmpty);
-            Console.Out.WriteLine(
+            (printer.IsJson ? Console.Error : Console.Out).WriteLine(
                 $"Done. Start '{recovery.Plan.Node}'; then empty the other members' data directories and add them as new nodes.");
             return ExitCode.Done;
         }
@@ -71,14 +70,5 @@ internal static class ForceNewCluster
                     "The recovery may be incomplete. The node then refuses to start: remove the cause, and run this command again.");
             return ExitCode.Failed;
         }
-    }
-
-    private static ILogStore OpenStore(DataDirectory directory, string type)
-    {
-        if (!directory.Disk.DirectoryExists(directory.LogPath))
-            throw new StorageFailedException($"The data directory {directory.Path} holds no log ({directory.LogPath}).");
-        return type == "journal"
-            ? JournalLogStore.Open(directory.Disk, directory.LogPath)
-            : ZoneTreeLogStore.Open(directory.Disk, directory.LogPath);
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using ReplicatedState.Runtime.Recovery;
 
 namespace ReplicatedState.Cli.Recover;
@@ -8,6 +9,23 @@ namespace ReplicatedState.Cli.Recover;
 /// </summary>
 internal static class PlanReport
 {
+    public static JsonObject ToJson(RecoveryPlan plan) => new()
+    {
+        ["node_id"] = plan.Node,
+        ["cluster"] = plan.Cluster,
+        ["epoch"] = plan.Epoch,
+        ["new_epoch"] = plan.NewEpoch,
+        ["removed"] = new JsonArray([.. plan.Left.Select(static name => (JsonNode)name)]),
+        ["groups"] = new JsonArray([.. plan.Groups.Select(static group => new JsonObject
+        {
+            ["name"] = group.Name,
+            ["last_log_term"] = group.Last.Term,
+            ["last_log_index"] = group.Last.Index,
+            ["snapshot_index"] = group.Snapshot,
+            ["commit_index"] = group.Commit,
+        })]),
+    };
+
     public static void Write(RecoveryPlan plan, TextWriter to)
     {
         to.WriteLine($"Node '{plan.Node}' ({plan.RaftId}) of the cluster {plan.Cluster}, epoch {plan.Epoch}");

@@ -1,37 +1,73 @@
+using System.Buffers.Binary;
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json.Nodes;
+using ReplicatedState.Cli.Output;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Cli.Snapshots;
 
 /// <summary>
-/// <c>rsctl snapshot inspect</c>: checks every byte of a snapshot, and prints its position and the names and ids that the machine had when
-/// it was written.
+/// <c>rsctl snapshot inspect</c> and <c>verify</c>: check every byte of a backup or of a node's snapshot file. The first also prints what
+/// it holds.
 /// </summary>
 internal static class InspectSnapshot
 {
-    public static Command Create()
+    public static Command Create() => Create(
+        "inspect", "Checks every byte of a file, and prints the groups of a backup, or the position and names in a snapshot.", true);
+
+    public static Command CreateVerify() => Create("verify", "Checks every byte of a backup or a snapshot file.", false);
+
+    private static Command Create(string name, string description, bool inDetail)
     {
-        var file = new Argument<FileInfo>("file") { Description = "A snapshot file." };
-        var command = new Command("inspect", "Checks every byte of a snapshot file, and prints its log position and the commands, "
-            + "events and state of the machine that wrote it.") { file };
-        command.SetAction(parsed => Run(parsed.GetRequiredValue(file).FullName));
-        return command;
+        var file = new Argument<FileInfo>("file") { Description = "A backup, or a file in the directory snap of a node, which may run." };
+        return new Command(name, description) { file }.Runs(call => Run(call.Printer, call.Get(file).FullName, inDetail));
     }
 
-    private static int Run(string path)
+    private static int Run(Printer printer, string path, bool inDetail)
     {
-        try
+        using FileStream stream = BackupReport.Open(path);
+        if (BackupHeader.IsAtStartOf(stream))
         {
-            Write(SnapshotSummary.Read(LocalDisk.ForThisSystem(), path), Console.Out);
-            return ExitCode.Done;
+            JsonObject backup = BackupReport.ToJson(BackupReport.Check(stream, path), path, stream.Length);
+            printer.Print(backup, inDetail ? to => BackupReport.Write(backup, to) : WriteIntact);
         }
-        catch (Exception failure) when (failure is StorageFailedException or InvalidSnapshotException or UnauthorizedAccessException)
+        else if (Path.GetExtension(path) != ".snap" && !BeginsLikeSnapshot(stream))
         {
-            Console.Error.WriteLine(failure.Message);
-            return ExitCode.Failed;
+            // The advice for a damaged snapshot, to empty a data directory, would be wrong here.
+            throw new ToolException(ExitCode.Failed, $"{path} is neither a backup nor a snapshot, or its beginning is damaged.");
         }
+        else
+        {
+            SnapshotSummary snapshot = SnapshotSummary.Read(LocalDisk.ForThisSystem(), path);
+            printer.Print(ToJson(snapshot), inDetail ? to => Write(snapshot, to) : WriteIntact);
+        }
+
+        return ExitCode.Done;
+
+        void WriteIntact(TextWriter to) => to.WriteLine($"{path} is intact.");
+    }
+
+    private static bool BeginsLikeSnapshot(Stream stream)
+    {
+        Span<byte> start = stackalloc byte[sizeof(ulong)];
+        return stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length
+            && BinaryPrimitives.ReadUInt64LittleEndian(start) == SnapshotFileFormat.Magic;
+    }
+
+    private static JsonObject ToJson(SnapshotSummary snapshot)
+    {
+        JsonObject json = BackupReport.ToJson(snapshot.File);
+        json["cluster"] = snapshot.File.Header.ClusterGuid;
+        json["commands"] = Names(snapshot.Commands);
+        json["events"] = Names(snapshot.Events);
+        json["state"] = Names(snapshot.State);
+        return json;
+
+        static JsonArray Names(IReadOnlyDictionary<uint, string> names) =>
+            [.. names.Select(static pair => new JsonObject { ["id"] = pair.Key, ["name"] = pair.Value })];
     }
 
     private static void Write(SnapshotSummary snapshot, TextWriter to)

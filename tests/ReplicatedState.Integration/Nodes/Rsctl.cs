@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.Json.Nodes;
 
 namespace ReplicatedState.Integration.Nodes;
 
@@ -7,12 +8,57 @@ internal static class Rsctl
 {
     public static async Task<(int ExitCode, string Output)> RunAsync(params string[] arguments)
     {
+        Result result = await RunWithAsync([], arguments);
+        return (result.ExitCode, result.Output + result.Errors);
+    }
+
+    public static async Task<Result> RunWithAsync((string Name, string Value)[] environment, params string[] arguments)
+    {
+        using Process process = Start(environment, arguments);
+        try
+        {
+            Task<string> output = process.StandardOutput.ReadToEndAsync();
+            Task<string> errors = process.StandardError.ReadToEndAsync();
+            await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
+            return new Result(process.ExitCode, await output, await errors);
+        }
+        finally
+        {
+            process.Kill();
+        }
+    }
+
+    public static Process Start((string Name, string Value)[] environment, params string[] arguments)
+    {
         var start =
             new ProcessStartInfo("dotnet", [Build.RsctlPath, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
-        using Process process = Process.Start(start)!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync();
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync().WaitAsync(Eventually.Patience);
-        return (process.ExitCode, await output + await errors);
+        // The developer's own settings must not lead a test to a real cluster.
+        foreach (string name in start.Environment.Keys.Where(static name => name.StartsWith("RSCTL_", StringComparison.Ordinal)).ToArray())
+            start.Environment.Remove(name);
+        foreach ((string name, string value) in environment)
+            start.Environment[name] = value;
+        return Process.Start(start)!;
     }
+
+    /// <summary>The standard output of a run that must succeed.</summary>
+    public static async Task<string> SucceedsAsync(this Task<Result> run)
+    {
+        Result result = await run;
+        Assert.True(result.ExitCode == 0, result.ToString());
+        return result.Output;
+    }
+
+    public static async Task<JsonNode> JsonAsync(this Task<Result> run) => JsonNode.Parse(await run.SucceedsAsync())!;
+
+    public static async Task FailsAsync(this Task<Result> run, int exitCode, string cause)
+    {
+        Result result = await run;
+        Assert.True(result.ExitCode == exitCode && result.Errors.Contains(cause, StringComparison.Ordinal), result.ToString());
+        Assert.DoesNotContain("   at ", result.Errors, StringComparison.Ordinal);
+    }
+
+    /// <summary>One member of each object in an array.</summary>
+    public static string[] Each(this JsonNode? array, string name) => [.. array!.AsArray().Select(item => $"{item![name]}")];
+
+    internal sealed record Result(int ExitCode, string Output, string Errors);
 }

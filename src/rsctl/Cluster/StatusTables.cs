@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using ReplicatedState.Cli.Connection;
+using ReplicatedState.Cli.Output;
+
+namespace ReplicatedState.Cli.Cluster;
+
+/// <summary>Prints the result of <c>rsctl status</c> for people.</summary>
+internal static class StatusTables
+{
+    private static readonly string[] GroupTroubles = ["halted", "quarantine", "clock_alarm", "snapshot_trouble", "encoding_difference"];
+
+    public static void Write(JsonObject status, TextWriter to)
+    {
+        JsonNode? cluster = status["cluster"];
+        to.WriteLine(Printer.Plain(
+            $"Cluster '{cluster.Text("id")}' ({cluster?["guid"] ?? "not formed"}), as '{status["stats"].Text("node_id")}' knows it"));
+        to.WriteLine();
+        Members(status).Write(to);
+        to.WriteLine();
+        Groups(status).Write(to);
+        string[] notes = [.. Notes(status).Where(static note => note.Text.Length > 0).Select(static note => $"{note.About}: {note.Text}")];
+        if (notes.Length > 0)
+            to.WriteLine();
+        foreach (string note in notes.Distinct())
+            to.WriteLine(Printer.Plain(note));
+    }
+
+    private static Table Members(JsonObject status)
+    {
+        var table = new Table("NODE", "ADDRESS", "ROLE", "STATUS", "READY", "APPLIED", "DISK", "RELEASE");
+        foreach (JsonNode member in status["cluster"].Items("nodes"))
+        {
+            JsonNode? asked = status.Items("endpoints").FirstOrDefault(own => own["stats"].Text("raft_id") == member.Text("raft_id"));
+            JsonNode? stats = asked?["stats"];
+            table.Add(
+                member["id"],
+                member["address"],
+                member["role"],
+                member["status"],
+                asked is null ? null : YesOrNo(asked.Flag("ready")),
+                stats?["last_applied"],
+                stats is null ? null : Printer.Size(stats.Number("log_bytes") + stats.Number("snapshot_bytes")),
+                stats.Text("version").Split('+')[0]);
+        }
+
+        return table;
+    }
+
+    private static Table Groups(JsonObject status)
+    {
+        var table = new Table("GROUP", "LEADER", "QUORUM", "TERM", "COMMIT", "APPLIED", "SNAPSHOT");
+        foreach (JsonNode group in status.Items("groups"))
+            table.Add(
+                group["name"],
+                group["leader_id"],
+                YesOrNo(group.Flag("has_quorum")),
+                group["term"],
+                group["commit_index"],
+                group["last_applied"],
+                group["snapshot_index"]);
+        return table;
+    }
+
+    private static IEnumerable<(string About, string Text)> Notes(JsonObject status)
+    {
+        foreach (JsonNode endpoint in status.Items("endpoints"))
+        {
+            string name = endpoint["stats"]?.Text("node_id") ?? "endpoint";
+            yield return (name, endpoint.Text("error"));
+            yield return (name, endpoint.Text("warning"));
+            if (endpoint.Text("cluster_guid") is { Length: > 0 } guid && guid != status["cluster"].Text("guid"))
+                yield return (name, $"{endpoint["endpoint"]} belongs to another cluster, {guid}.");
+        }
+
+        foreach (JsonNode member in status["cluster"].Items("nodes"))
+            yield return (member.Text("id"), member.Text("trouble"));
+        foreach (JsonNode group in status.Items("groups"))
+        {
+            foreach (string trouble in GroupTroubles)
+                yield return (status["stats"].Text("node_id"), group.Text(trouble));
+            foreach (JsonNode peer in group.Items("replication"))
+            {
+                // A node that was asked has given its own reason.
+                if (status.Items("endpoints").All(endpoint => endpoint["stats"].Text("node_id") != peer.Text("peer_id")))
+                    yield return (peer.Text("peer_id"), $"{peer.Text("refusal")} {peer.Text("distrust")}".Trim());
+            }
+        }
+    }
+
+    private static string YesOrNo(bool value) => value ? "yes" : "no";
+}

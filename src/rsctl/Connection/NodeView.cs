@@ -1,0 +1,38 @@
+using System.Text.Json.Nodes;
+
+namespace ReplicatedState.Cli.Connection;
+
+/// <summary>What one endpoint answered to <c>GET status</c>, or why it didn't.</summary>
+internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolException? Failure)
+{
+    public string NodeId => (Status?["stats"]).Text("node_id");
+
+    public JsonNode[] Members => (Status?["cluster"]).Items("nodes");
+
+    public JsonNode[] Groups => Status.Items("groups");
+
+    /// <summary>Whether the node takes part in a cluster in which every group can commit.</summary>
+    public bool HasQuorum =>
+        Groups.Length > 0 && Groups.All(static group => group.Flag("has_quorum")) && Members.Any(member => member.Text("id") == NodeId);
+
+    public static async Task<NodeView> AskAsync(NodeClient client, TimeSpan timeout)
+    {
+        try
+        {
+            JsonObject status = await client.GetAsync("status", timeout);
+            return status["stats"] is JsonObject ? new NodeView(client, status, null) : throw client.NoNode();
+        }
+        catch (ToolException failure)
+        {
+            return new NodeView(client, null, failure);
+        }
+    }
+
+    /// <summary>The view that says most about the cluster: a leader's, if there is one.</summary>
+    /// <exception cref="ToolException">No endpoint answered.</exception>
+    public static NodeView Best(IReadOnlyList<NodeView> views) =>
+        views.Where(static view => view.Status is not null)
+            .MaxBy(static view => (view.HasQuorum, view.Status!["stats"].Text("role") == "leader", view.Groups.Length))
+        ?? throw new ToolException(
+            views.Max(static view => view.Failure!.Code), string.Join(' ', views.Select(static view => view.Failure!.Message).Distinct()));
+}

@@ -1,0 +1,46 @@
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Cli.Output;
+
+/// <summary>
+/// A file that only its owner can read, and that gets its name when it is complete and durable. So a failure leaves an older file of that
+/// name as it was.
+/// </summary>
+internal sealed class PendingFile : IDisposable
+{
+    private readonly IDisk _disk = LocalDisk.ForThisSystem();
+    private readonly string _path;
+    private readonly string _aside;
+
+    public PendingFile(string path)
+    {
+        _path = path;
+        _aside = $"{path}.{Path.GetRandomFileName()[..8]}.part";
+        // The rename would replace a device such as /dev/stdout.
+        if (_disk.DirectoryExists(path) || Path.GetDirectoryName(path) is "/dev" or "/dev/fd" || Path.GetFileName(path) == "-")
+            throw new ToolException(ExitCode.Usage, $"{path} is a directory or a stream: name a file.");
+        if (!_disk.DirectoryExists(Path.GetDirectoryName(path)!))
+            throw new ToolException(ExitCode.Failed, $"There is no directory {Path.GetDirectoryName(path)}.");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        Stream = new FileStream(_aside, options);
+    }
+
+    public FileStream Stream { get; }
+
+    public void Complete()
+    {
+        Stream.Dispose();
+        using (IStorageFile file = _disk.Open(_aside, FileOpenMode.Existing))
+            file.SyncData();
+        _disk.Publish(_aside, _path);
+    }
+
+    public void Dispose()
+    {
+        Stream.Dispose();
+        if (_disk.FileExists(_aside))
+            _disk.Delete(_aside);
+    }
+}
