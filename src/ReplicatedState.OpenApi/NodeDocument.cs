@@ -98,8 +98,8 @@ internal sealed class NodeDocument
         _json.WriteStartObject("responses");
         _json.WriteStartObject(route.Status);
         _json.WriteString("description", "Done");
-        if (route.IsDownload)
-            WriteContent("application/octet-stream", () => _json.WriteRawValue("""{"type":"string","format":"binary"}"""));
+        if (route.ContentType is { } type)
+            WriteContent(type, () => _json.WriteRawValue("""{"type":"string","format":"binary"}"""));
         else
             WriteContent("application/json", result ?? (() => _json.WriteRawValue("""{"type":"object"}""")));
         _json.WriteEndObject();

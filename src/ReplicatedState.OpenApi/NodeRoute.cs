@@ -25,8 +25,8 @@ internal sealed record NodeRoute(string Method, string Path, string Summary, str
     /// <summary>The names of its optional parameters in the URL.</summary>
     public IReadOnlyList<string> Query { get; init; } = [];
 
-    /// <summary>Whether it answers with a file.</summary>
-    public bool IsDownload { get; init; }
+    /// <summary>The content type of an answer that isn't JSON.</summary>
+    public string? ContentType { get; init; }
 
     /// <summary>All routes but those for commands and queries.</summary>
     public static IReadOnlyList<NodeRoute> All { get; } =
@@ -36,6 +36,7 @@ internal sealed record NodeRoute(string Method, string Path, string Summary, str
         new("get", "/health/live", "Whether the process is sound"),
         new("get", "/health/detailed", "Every check of the node"),
         new("get", "/status", "The node, its statistics and its groups"),
+        new("get", "/metrics", "The metrics, for Prometheus") { ContentType = "text/plain" },
         new("get", "/cluster/nodes", "The members"),
         new("get", "/nodes", "The members"),
         new("get", "/cluster/nodes/{id}", "One member"),
@@ -60,7 +61,7 @@ internal sealed record NodeRoute(string Method, string Path, string Summary, str
         new("post", "/upgrade/version", "Puts a machine version into effect", VersionBody) { Query = ["group", "timeout"] },
         new("post", "/upgrade/level", "Puts a behaviour level into effect", LevelBody) { Query = ["timeout"] },
         new("post", "/compare", "Compares the states of all replicas") { Query = ["group", "timeout"] },
-        new("post", "/backup", "The snapshots of all groups as one file") { Query = ["allow_stale", "timeout"], IsDownload = true },
+        new("post", "/backup", "A backup of all groups") { Query = ["allow_stale", "timeout"], ContentType = "application/octet-stream" },
         new("get", "/log", "Entries of the asked node's log") { Query = ["group", "from", "limit", "arguments"] },
     ];
 }

@@ -35,6 +35,8 @@ internal static class Rsctl
         // The developer's own settings must not lead a test to a real cluster.
         foreach (string name in start.Environment.Keys.Where(static name => name.StartsWith("RSCTL_", StringComparison.Ordinal)).ToArray())
             start.Environment.Remove(name);
+        // The tests bring their own authority, so no run needs to spend time on reading those of the system.
+        start.Environment["SSL_CERT_DIR"] = start.Environment["SSL_CERT_FILE"] = "/dev/null";
         foreach ((string name, string value) in environment)
             start.Environment[name] = value;
         return Process.Start(start)!;

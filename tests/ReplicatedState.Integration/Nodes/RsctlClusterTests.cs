@@ -99,7 +99,7 @@ public sealed class RsctlClusterTests(RsctlCluster cluster) : IClassFixture<Rsct
         var parts = zip.Entries.ToDictionary(static part => part.FullName, static part => new StreamReader(part.Open()).ReadToEnd());
         string[] missing = JsonNode.Parse(parts["manifest.json"])!["missing"].Each("part");
         Assert.Contains("n1", missing);
-        Assert.Contains("n2/metrics.txt", parts.Keys.Concat(missing));
+        Assert.Contains("elections", parts["n2/metrics.txt"], StringComparison.Ordinal);
         Assert.Equal("n3", (string?)JsonNode.Parse(parts["n3/status.json"])!["stats"]!["node_id"]);
         Assert.All(parts.Values, static text => Assert.DoesNotMatch("the-key-of|confidential|PRIVATE KEY", text));
 
