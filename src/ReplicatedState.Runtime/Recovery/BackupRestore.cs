@@ -20,12 +20,6 @@ namespace ReplicatedState.Runtime.Recovery;
 /// </remarks>
 internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirectory, ILogStore> openLogStore)
 {
-    /// <summary>
-    /// Terms are fencing numbers, and outside systems remember those that the old cluster reached after the backup. The new terms begin
-    /// this much higher.
-    /// </summary>
-    public const ulong TermGap = 1_000_000;
-
     /// <summary>Restores a backup; durable when it returns.</summary>
     /// <exception cref="InvalidConfigurationException">The name can't be a node's.</exception>
     /// <exception cref="StorageFailedException">The directory isn't empty or is in use, or the disk failed.</exception>
@@ -86,7 +80,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             }
 
             writer.Complete();
-            store.Write(saved.Group, Persist.OfSnapshot(new HardState(meta.Term + TermGap, RaftId.None, meta.Index), meta));
+            store.Write(saved.Group, Persist.OfSnapshot(new HardState(meta.Term + ForcedRecovery.TermGap, RaftId.None, meta.Index), meta));
         }
 
         store.Sync();

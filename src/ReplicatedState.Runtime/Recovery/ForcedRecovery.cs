@@ -31,6 +31,12 @@ namespace ReplicatedState.Runtime.Recovery;
 /// </remarks>
 public sealed class ForcedRecovery : IDisposable
 {
+    /// <summary>
+    /// Terms are fencing numbers, and outside systems remember those that the old cluster reached without this node. The terms of the next
+    /// epoch begin this much higher.
+    /// </summary>
+    internal const ulong TermGap = 1_000_000;
+
     private readonly DataDirectory _directory;
     private readonly ILogStore _store;
     private readonly NodeIdentity _identity;
@@ -158,7 +164,7 @@ public sealed class ForcedRecovery : IDisposable
             static group => group.Group,
             static group => new LogPosition(
                 Math.Max(group.Last.Index, FirstIndexOf(group) - 1) + 1,
-                Math.Max(group.Term, Math.Max(group.Last.Term, Founding.Term)) + 1));
+                Math.Max(group.Term, Math.Max(group.Last.Term, Founding.Term)) + TermGap));
         var marker = new RecoveryMarker(Plan.NewEpoch, starts);
         _markerFile.Write(marker);
         return marker;

@@ -26,7 +26,7 @@ public sealed class BackupTests
         first.Start();
         _cluster.RunUntil(() => _cluster.IsSettled);
         Assert.Equal(6, Add(1));
-        Assert.True(first.Group()!.Term > BackupRestore.TermGap);
+        Assert.True(first.Group()!.Term > ForcedRecovery.TermGap);
         Assert.Equal(1u, first.Running!.Status.Identity!.Epoch);
 
         foreach (TestNode old in _cluster.Nodes.Where(node => node != first))

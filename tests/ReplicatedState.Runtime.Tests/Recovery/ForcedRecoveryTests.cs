@@ -31,7 +31,7 @@ public sealed class ForcedRecoveryTests
         cluster.RunUntil(() =>
             survivor.Leads() && survivor.Leads(SystemMachine.MachineName) && survivor.Running!.Status.Members.Count == 1);
         Assert.Equal(1u, survivor.Running!.Status.Identity!.Epoch);
-        Assert.True(survivor.Group(SystemMachine.MachineName)!.Term > term + 1);
+        Assert.True(survivor.Group(SystemMachine.MachineName)!.Term > term + 1_000_000, "Fencing numbers must keep rising.");
         TestCall total = survivor.Query(Tally.TotalOf("k0"));
         cluster.RunUntil(() => total.IsComplete);
         Assert.Equal(18, total.Number);
