@@ -1,8 +1,11 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Schema;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
+using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Json;
 using ReplicatedState.Runtime.Node;
 
@@ -16,25 +19,27 @@ internal sealed class NodeDocument
     private readonly HashSet<(string Method, string Path)> _mapped;
     private readonly IReadOnlyList<MachineRegistration> _machines;
     private readonly string _prefix;
+    private readonly bool _needsKey;
     private readonly Utf8JsonWriter _json;
 
     private NodeDocument(
-        IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, Utf8JsonWriter json)
+        IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, bool needsKey, Utf8JsonWriter json)
     {
         _mapped = [.. endpoints.OfType<RouteEndpoint>().SelectMany(static endpoint =>
             (endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? [])
                 .Select(method => (method.ToLowerInvariant(), "/" + endpoint.RoutePattern.RawText?.Trim('/'))))];
         _machines = machines;
         _prefix = prefix.Trim('/') is { Length: > 0 } path ? "/" + path : "";
+        _needsKey = needsKey;
         _json = json;
     }
 
     /// <summary>Describes those of the node's routes that are mapped.</summary>
-    public static string Write(IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix)
+    public static string Write(IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, bool needsKey)
     {
         var text = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(text))
-            new NodeDocument(endpoints, machines, prefix, json).Write();
+            new NodeDocument(endpoints, machines, prefix, needsKey, json).Write();
         return Encoding.UTF8.GetString(text.WrittenSpan);
     }
 
@@ -59,6 +64,8 @@ internal sealed class NodeDocument
         WriteCalls("/read", "Answers a query", static machine => machine.Definition.Json.Queries);
         _json.WriteEndObject();
         _json.WriteStartObject("components");
+        if (_needsKey)
+            WriteRaw("securitySchemes", """{"consensus":{"type":"http","scheme":"bearer","description":"An API key or a token"}}""");
         _json.WriteStartObject("schemas");
         _schemas.WriteDefinitions(_json);
         _json.WriteEndObject();
@@ -70,7 +77,7 @@ internal sealed class NodeDocument
 
     private void WriteCalls(string path, string summary, Func<MachineRegistration, IReadOnlyList<JsonCall>> callsOf)
     {
-        var route = new NodeRoute("post", path, summary);
+        var route = new NodeRoute("post", path, null, summary) { Query = path == "/read" ? ["consistency", "max_staleness"] : [] };
         JsonCall[] calls = [.. _machines.DistinctBy(static machine => machine.Definition).SelectMany(callsOf)];
         if (!IsMapped(route) || calls.Length == 0)
             return;
@@ -86,6 +93,8 @@ internal sealed class NodeDocument
         _json.WriteStringValue("consensus");
         _json.WriteEndArray();
         _json.WriteString("summary", route.Summary);
+        if (_needsKey && route.Path is not ("/health" or "/health/ready" or "/health/live"))
+            WriteRaw("security", """[{"consensus":[]}]""");
         WriteParameters(route, isCall: result is not null);
         if (body is not null)
         {
@@ -101,7 +110,7 @@ internal sealed class NodeDocument
         if (route.ContentType is { } type)
             WriteContent(type, () => _json.WriteRawValue("""{"type":"string","format":"binary"}"""));
         else
-            WriteContent("application/json", result ?? (() => _json.WriteRawValue("""{"type":"object"}""")));
+            WriteContent("application/json", result ?? (() => WriteSchemaOf(route.Result!)));
         _json.WriteEndObject();
         _json.WriteStartObject("default");
         _json.WriteString("description", "Refused; see 'code' and 'detail'");
@@ -110,6 +119,26 @@ internal sealed class NodeDocument
         _json.WriteEndObject();
         _json.WriteEndObject();
         _json.WriteEndObject();
+    }
+
+    private void WriteSchemaOf(Type result)
+    {
+        JsonNode root = StatusJson.Readable.GetTypeInfo(result)!.GetJsonSchemaAsNode(new() { TreatNullObliviousAsNonNullable = true });
+        Inline(root)!.WriteTo(_json);
+
+        // The exporter refers to a repeated type by its place in the schema, which isn't its place in the document.
+        JsonNode? Inline(JsonNode? node) => node switch
+        {
+            JsonObject schema when schema["$ref"] is { } place => Inline($"{place}".Split('/')[1..].Aggregate(root, (at, key) => at[key]!)),
+            JsonObject schema => new JsonObject(schema.Select(member => KeyValuePair.Create(member.Key, Inline(member.Value)))),
+            _ => node?.DeepClone(),
+        };
+    }
+
+    private void WriteRaw(string name, string json)
+    {
+        _json.WritePropertyName(name);
+        _json.WriteRawValue(json);
     }
 
     private void WriteContent(string type, Action schema)
@@ -129,6 +158,12 @@ internal sealed class NodeDocument
             WriteParameter("id", "path", isRequired: true);
         if (isCall && _machines.Count > 1)
             WriteParameter("machine", "query", isRequired: true);
+        if (isCall)
+        {
+            WriteParameter(route.Path == "/apply" ? "Idempotency-Key" : "X-Consistency-Level", "header", isRequired: false);
+            WriteParameter("X-Session-Token", "header", isRequired: false);
+        }
+
         foreach (string name in route.Query)
             WriteParameter(name, "query", isRequired: false);
         _json.WriteEndArray();

@@ -1,12 +1,13 @@
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.AspNetCore.Routing;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.OpenApi;
 using Microsoft.OpenApi.Reader;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.OpenApi;
 using ReplicatedState.Runtime.Node;
 
-// In the namespace of the options, which their users import.
-namespace Microsoft.AspNetCore.OpenApi;
+// In the namespace of AddOpenApi, which applications import.
+namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>Describes the routes of a node in the application's OpenAPI document.</summary>
 public static class ReplicatedStateOpenApiOptionsExtensions
@@ -23,12 +24,14 @@ public static class ReplicatedStateOpenApiOptionsExtensions
         ArgumentNullException.ThrowIfNull(prefix);
         return options.AddDocumentTransformer((document, context, _) =>
         {
+            LiveOptions node = context.ApplicationServices.GetRequiredService<LiveOptions>();
             Merge(
                 document,
                 NodeDocument.Write(
                     context.ApplicationServices.GetRequiredService<EndpointDataSource>().Endpoints,
                     [.. context.ApplicationServices.GetServices<MachineRegistration>()],
-                    prefix));
+                    node.PrefixFor(prefix),
+                    node.Current.AdminApi.EnableAuth));
             return Task.CompletedTask;
         });
     }
@@ -47,5 +50,7 @@ public static class ReplicatedStateOpenApiOptionsExtensions
         document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
         foreach ((string name, IOpenApiSchema schema) in own.Components?.Schemas ?? new Dictionary<string, IOpenApiSchema>())
             document.Components.Schemas[name] = schema;
+        foreach ((string name, IOpenApiSecurityScheme scheme) in own.Components?.SecuritySchemes?.ToArray() ?? [])
+            document.AddComponent(name, scheme);
     }
 }

@@ -1,8 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Tests.Calls;
+using ReplicatedState.AspNetCore.Tests.Security;
 
 namespace ReplicatedState.AspNetCore.Tests.Administration;
 
@@ -21,6 +22,10 @@ public sealed class OpenApiTests
         JsonElement addition = BodyOf(paths.GetProperty("/consensus/cluster/nodes").GetProperty("post"));
         Assert.Equal("integer", addition.GetProperty("properties").GetProperty("port").GetProperty("type").GetString());
         Assert.True(paths.GetProperty("/consensus/cluster/nodes/{id}").TryGetProperty("delete", out _));
+
+        string status = paths.GetProperty("/consensus/status").GetRawText();
+        Assert.Contains("\"match_index\"", status, StringComparison.Ordinal);
+        Assert.DoesNotContain("$ref", status, StringComparison.Ordinal);
 
         JsonElement sell = BodyOf(paths.GetProperty("/consensus/apply").GetProperty("post")).GetProperty("anyOf").EnumerateArray()
             .Single(static call => call.GetProperty("title").GetString() == "Sell");
@@ -45,6 +50,21 @@ public sealed class OpenApiTests
 
         Assert.True(paths.TryGetProperty("/consensus/leader", out _));
         Assert.False(paths.TryGetProperty("/consensus/apply", out _));
+    }
+
+    [Fact]
+    public async Task The_document_has_the_configured_prefix_and_asks_for_a_key_except_for_probes()
+    {
+        await using SecureCluster cluster = await SecureCluster.StartAsync(
+            1,
+            static (_, o) => (o.AdminApi.EnableAuth, o.AdminApi.ApiKey, o.AdminApi.PathPrefix) = (true, "the administrator's", "/raft"),
+            site: new(static services => services.AddOpenApi(static api => api.AddReplicatedState()), static app => app.MapOpenApi()));
+        using var http = new HttpClient();
+        JsonNode document = JsonNode.Parse(await http.GetStringAsync(cluster.Http(0, "/openapi/v1.json", "http")))!;
+
+        Assert.Equal("bearer", (string?)document["components"]!["securitySchemes"]!["consensus"]!["scheme"]);
+        Assert.NotNull(document["paths"]!["/raft/apply"]!["post"]!["security"]![0]!["consensus"]);
+        Assert.Null(document["paths"]!["/raft/health"]!["get"]!["security"]);
     }
 
     private static Task<ShopNode> StartAsync(Action<WebApplication> map) => ShopNode.StartAsync(

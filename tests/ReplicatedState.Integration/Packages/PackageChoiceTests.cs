@@ -104,6 +104,23 @@ public sealed class PackageChoiceTests(PackedFeed feed)
         Assert.Contains("open: 1", said, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_lines_for_OpenAPI_compile_with_that_package_alone()
+    {
+        string directory = feed.NewDirectory("described");
+        await WriteAsync(
+            directory,
+            "Site",
+            "Microsoft.NET.Sdk.Web",
+            "Exe",
+            "WebApplication.CreateBuilder().Services.AddOpenApi(options => options.AddReplicatedState());",
+            $"""<PackageReference Include="ReplicatedState.OpenApi" Version="{Build.Version}" />""");
+
+        string said = await new DotnetCommand(feed.Home).RunAsync(Path.Combine(directory, "Site"), "build");
+
+        Assert.Contains(" 0 Warning(s)", said, StringComparison.Ordinal);
+    }
+
     private static async Task WriteAsync(string directory, string name, string sdk, string output, string source, string references)
     {
         string project = Path.Combine(directory, name);

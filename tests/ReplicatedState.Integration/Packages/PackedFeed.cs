@@ -11,7 +11,7 @@ public sealed class PackedFeed : IAsyncLifetime
     [
         "src/ReplicatedState.Abstractions", "src/ReplicatedState.Consensus", "src/ReplicatedState.Runtime", "src/ReplicatedState.Client",
         "src/ReplicatedState.Storage.ZoneTree", "src/ReplicatedState.Transport.Grpc", "src/ReplicatedState.AspNetCore",
-        "src/ReplicatedState", "src/ReplicatedState.Testing", "templates/ReplicatedState.Templates",
+        "src/ReplicatedState", "src/ReplicatedState.OpenApi", "src/ReplicatedState.Testing", "templates/ReplicatedState.Templates",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("packed-").FullName;
