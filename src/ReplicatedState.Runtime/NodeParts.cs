@@ -29,6 +29,7 @@ internal sealed class NodeParts
     private readonly ILogStore _store;
     private readonly SnapshotWorker _snapshots;
     private readonly Administrator _administrator;
+    private readonly OrderAudit _audit;
     private readonly PeerUpkeep _upkeep;
     private readonly StreamReceiver _receiver;
 
@@ -54,6 +55,7 @@ internal sealed class NodeParts
         _services = services;
         _directory = directory;
         _store = store;
+        _audit = new OrderAudit(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Audit"), options));
         var log = new NodeLog(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Node"), options));
         Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log);
         Metrics = new NodeMetrics(Node, services.Meter);
@@ -169,7 +171,7 @@ internal sealed class NodeParts
     }
 
     /// <summary>Requests a change of the cluster. Any thread.</summary>
-    public void Administer(AdministrationRequest request) => _administrator.Submit(request);
+    public void Administer(AdministrationRequest request) => _administrator.Submit(_audit.Watch(request));
 
     /// <summary>Closes everything, when all shards are done.</summary>
     public void Close()

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Security;
 
 namespace ReplicatedState.AspNetCore.Administration;
 
@@ -40,6 +42,7 @@ internal sealed class AdministrationBody
             using JsonDocument document = await JsonDocument.ParseAsync(
                 context.Request.Body, default, context.RequestAborted).ConfigureAwait(false);
             body.Take(document.RootElement, known);
+            context.Features.Set(new AuditedBody(JsonObject.Create(document.RootElement)!.ToJsonString()));
             return body;
         }
         catch (JsonException error)

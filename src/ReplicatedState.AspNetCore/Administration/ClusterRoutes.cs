@@ -9,10 +9,12 @@ namespace ReplicatedState.AspNetCore.Administration;
 /// <summary>The routes that show the cluster and change it, with their aliases.</summary>
 internal static class ClusterRoutes
 {
-    /// <summary>Maps the routes.</summary>
-    public static void Map(IEndpointRouteBuilder routes)
+    /// <summary>Maps the routes; without <c>admin_api.enabled</c>, only the one for health.</summary>
+    public static void Map(IEndpointRouteBuilder routes, bool isEnabled)
     {
         Read(routes, "/health/detailed", static (requests, context) => requests.HealthAsync(context));
+        if (!isEnabled)
+            return;
         Read(routes, "/cluster/nodes", static (requests, context) => requests.NodesAsync(context));
         Read(routes, "/nodes", static (requests, context) => requests.NodesAsync(context));
         Read(routes, "/cluster/nodes/{id}", static (requests, context) => requests.NodeAsync(context));

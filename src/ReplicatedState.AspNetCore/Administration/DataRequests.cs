@@ -74,6 +74,6 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
         }
     }
 
-    [LoggerMessage(9102, LogLevel.Error, "A backup was broken off: {Reason} Check this node's disk, and save from another node")]
+    [LoggerMessage(142, LogLevel.Error, "A backup was broken off: {Reason} Check this node's disk, and save from another node")]
     private static partial void LogBackupFailed(ILogger logger, string reason);
 }

@@ -62,9 +62,9 @@ internal sealed partial class DrainRequests(ReplicatedNode node, NodeConfigurati
         context.Response.WriteAsJsonAsync(report, StatusJson.Readable.DrainReport, cancellationToken: context.RequestAborted);
 
     [LoggerMessage(
-        9100, LogLevel.Information, "Node {Name} is drained: it gives up leadership, and isn't ready until it is undrained or restarted")]
+        140, LogLevel.Information, "Node {Name} is drained: it gives up leadership, and isn't ready until it is undrained or restarted")]
     private static partial void LogDrained(ILogger logger, string name);
 
-    [LoggerMessage(9101, LogLevel.Information, "Node {Name} isn't drained any more")]
+    [LoggerMessage(141, LogLevel.Information, "Node {Name} isn't drained any more")]
     private static partial void LogUndrained(ILogger logger, string name);
 }

@@ -42,11 +42,11 @@ internal sealed class OpenChanges
         try
         {
             await change().ConfigureAwait(false);
-            ended = begun with { Status = "done" };
+            ended = begun with { Status = "done", Message = "the change is complete" };
         }
         catch (ConsensusException error)
         {
-            ended = begun with { Status = "failed", Code = error.Code, Error = error.Message };
+            ended = begun with { Status = "failed", Message = "the change has failed", Code = error.Code, Error = error.Message };
         }
 
         lock (_gate)

@@ -38,11 +38,7 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
         group.MapGet("/health", HealthAsync);
         group.MapGet("/health/ready", ReadinessAsync);
         group.MapGet("/health/live", LivenessAsync);
-        if (options.Current.AdminApi.Enabled)
-            ClusterRoutes.Map(group);
-        else
-            group.MapGet("/health/detailed", static context =>
-                context.RequestServices.GetRequiredService<ReadRequests>().HealthAsync(context)).RequireRole(AccessRole.Viewer);
+        ClusterRoutes.Map(group, options.Current.AdminApi.Enabled);
         ConsensusHeaders.AddTo(group);
         return group;
     }
