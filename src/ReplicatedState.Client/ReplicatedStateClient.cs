@@ -83,6 +83,9 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     /// </summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    /// <inheritdoc cref="RetryLoop.End"/>
+    internal void EndRetries() => _environment.Retries.End();
+
     /// <summary>
     /// Starts a leader search when a node is silent. The replies of the other nodes show whether it is merely busy, or stalled or
     /// unreachable.

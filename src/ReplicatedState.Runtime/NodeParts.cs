@@ -176,12 +176,12 @@ internal sealed class NodeParts
     /// <summary>Closes everything, when all shards are done.</summary>
     public void Close()
     {
+        _services.Scheduler.Remove(Supervisor); // first, because it opens streams
         Quietly("the transport", () =>
         {
             _upkeep.Close();
             _services.Transport.Dispose();
         });
-        _services.Scheduler.Remove(Supervisor);
         _administrator.Close();
         _services.Scheduler.Remove(_snapshots);
         _services.Scheduler.Remove(Storage);

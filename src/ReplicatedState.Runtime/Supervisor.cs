@@ -55,6 +55,10 @@ internal sealed class Supervisor(
         {
             return Turn();
         }
+        catch (ObjectDisposedException) when (node.IsStopped)
+        {
+            return false; // a host whose start was cancelled disposes the transport right after the node
+        }
         catch (Exception failure)
         {
             node.Fail($"The supervisor failed, so the node stops: {failure.Message}", failure);

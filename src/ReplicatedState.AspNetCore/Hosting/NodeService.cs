@@ -88,7 +88,7 @@ internal sealed partial class NodeService(
             LogShutdownTimeout(configuration.NodeName);
         }
 
-        await RefuseCallsAsync().ConfigureAwait(false);
+        client.Client.EndRetries();
         await peers.StopAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -102,11 +102,8 @@ internal sealed partial class NodeService(
         }
 
         await StopNodeAsync().ConfigureAwait(false);
-        await RefuseCallsAsync().ConfigureAwait(false);
+        client.Client.EndRetries();
     }
-
-    /// <summary>Fails the application's remaining calls, unless there are other nodes that may still answer them.</summary>
-    private ValueTask RefuseCallsAsync() => configuration.Options.Peers.Count <= 1 ? client.DisposeAsync() : ValueTask.CompletedTask;
 
     private bool HasLeaders() =>
         node.Status is { State: NodeState.Running } status

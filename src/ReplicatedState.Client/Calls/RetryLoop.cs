@@ -10,6 +10,7 @@ internal sealed class RetryLoop : IDisposable
     private static readonly ResiliencePropertyKey<RetriedCall> CallKey = new("replicatedstate.call");
     private readonly CancellationTokenSource _closing = new();
     private readonly ResiliencePipeline<AttemptOutcome> _pipeline;
+    private volatile bool _isDisposed;
 
     public RetryLoop(TimeProvider time) => _pipeline = new ResiliencePipelineBuilder<AttemptOutcome> { TimeProvider = time }
         .AddTimeout(new TimeoutStrategyOptions { TimeoutGenerator = static args => new(Remaining(args.Context)) })
@@ -22,7 +23,7 @@ internal sealed class RetryLoop : IDisposable
         .Build();
 
     /// <summary>Throws if the client was disposed.</summary>
-    public void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closing.IsCancellationRequested, typeof(ReplicatedStateClient));
+    public void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_isDisposed, typeof(ReplicatedStateClient));
 
     /// <summary>Continues a call after its first attempt.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call.</exception>
@@ -73,12 +74,19 @@ internal sealed class RetryLoop : IDisposable
         }
     }
 
-    /// <summary>Ends all calls that are being retried.</summary>
+    /// <summary>Ends all calls that are being retried. Later calls get one attempt.</summary>
     /// <remarks>
     /// The token source itself is not disposed, because calls that are being evaluated may still link to it. Without a timer it holds no
     /// resources.
     /// </remarks>
-    public void Dispose() => _closing.Cancel();
+    public void End() => _closing.Cancel();
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        _isDisposed = true;
+        End();
+    }
 
     private static TimeSpan Remaining(ResilienceContext context)
     {

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.Tests.Calls;
 using ReplicatedState.Client;
+using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 
 namespace ReplicatedState.AspNetCore.Tests.Endpoints;
@@ -29,6 +30,31 @@ public sealed class HostingTests : IDisposable
         await host.StopAsync();
 
         Assert.Equal((1, 2), (Seed.AtStart, Seed.AtStop));
+    }
+
+    [Fact]
+    public async Task A_stopping_member_without_a_leader_refuses_the_calls_of_its_application()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.AddReplicatedState(consensus =>
+        {
+            Configure(consensus);
+            consensus.NodeId = "n1";
+            consensus.Peers.Add(new PeerEntry { Id = "n1", Address = "127.0.0.1", Port = consensus.BindPort });
+            consensus.Peers.Add(new PeerEntry { Id = "n2", Address = "127.0.0.1", Port = Ports.Take() });
+        }).AddStateMachine<Counter>();
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        // Without the refusal, the calls would outlast the test.
+        host.Services.GetRequiredService<InProcess.InProcessClient>().Options.CallTimeout = TimeSpan.FromHours(1);
+        ICounterClient counter = host.Services.GetRequiredService<ICounterClient>();
+        Task underWay = counter.NextAsync().AsTask();
+
+        await host.Services.GetServices<IHostedService>().OfType<Hosting.NodeService>().Single().StoppingAsync(default);
+
+        await Assert.ThrowsAnyAsync<ConsensusException>(() => underWay.WaitAsync(Eventually.Patience));
+        await Assert.ThrowsAsync<NodeStoppedException>(() => counter.NextAsync().AsTask().WaitAsync(Eventually.Patience));
+        await host.StopAsync();
     }
 
     [Fact]
