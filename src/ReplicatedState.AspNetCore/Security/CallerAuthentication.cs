@@ -32,7 +32,9 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
             return (ByCertificate(connection) is { } named ? named with { Role = AccessRole.Admin } : Caller.Anonymous, "");
         if (CredentialOf(context.Request, out string problem) is { } credential)
             return await ByCredentialAsync(credential).ConfigureAwait(false);
-        if (proof is not null)
+        if (connection is { Names.Count: > 0, Problem: { } flaw })
+            problem = $"The caller isn't recognised: {flaw}.";
+        else if (proof is not null)
             problem = $"Node '{security.NodeName}' doesn't recognise the node that passed the call on: it must be a member, "
                 + "with the same security.cluster_token or admin_api.api_key.";
         return (ByCertificate(connection) ?? ByApplication(context.User), problem);
@@ -144,14 +146,14 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
     /// <summary>The name of a role.</summary>
     public static string NameOf(AccessRole role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>The users' keys follow the configuration. <c>admin_api.api_key</c> doesn't: nodes prove themselves by it.</summary>
+    /// <summary>The keys follow the configuration. The <c>admin_api.api_key</c> of the start stays valid: the node uses it.</summary>
     private (byte[], Caller)[] Keys()
     {
         AdminApiSection section = live.Current.AdminApi;
         if (_keys is { } known && known.Section == section)
             return known.Keys;
         var keys = new List<(byte[], Caller)>();
-        if (configuration.Options.AdminApi.ApiKey is { Length: > 0 } admin)
+        foreach (string admin in new[] { configuration.Options.AdminApi.ApiKey, section.ApiKey }.Where(static key => key.Length > 0))
             keys.Add((HashOf(admin), new Caller("admin", AccessRole.Admin)));
         foreach (UserEntry user in section.Users.Where(static user => user.ApiKey.Length > 0))
             keys.Add((HashOf(user.ApiKey), new Caller(user.Name, RoleNamed(user.Role))));

@@ -18,6 +18,7 @@ namespace ReplicatedState.AspNetCore.Security;
 internal static class EncryptedEndpoint
 {
     private const byte TlsHandshake = 0x16;
+    private static readonly TimeSpan FirstByteTimeout = TimeSpan.FromSeconds(10);
 
     private static ReadOnlySpan<byte> PlainRefusal =>
         "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\nThis port speaks HTTPS: use https://.\n"u8;
@@ -50,21 +51,33 @@ internal static class EncryptedEndpoint
     private static async Task RefuseAsync(ConnectionContext connection)
     {
         connection.Transport.Output.Write(PlainRefusal);
-        await connection.Transport.Output.FlushAsync(connection.ConnectionClosed).ConfigureAwait(false);
+        await connection.Transport.Output.FlushAsync().ConfigureAwait(false);
     }
 
-    /// <summary>The first byte tells TLS and HTTP apart: no HTTP request begins with it.</summary>
+    /// <summary>The first byte tells TLS and HTTP apart. Null for a connection that sends none, such as a TCP probe.</summary>
+    private static async Task<bool?> BeginsWithTlsAsync(PipeReader input)
+    {
+        using var patience = new CancellationTokenSource(FirstByteTimeout);
+        try
+        {
+            ReadResult first = await input.ReadAsync(patience.Token).ConfigureAwait(false);
+            bool? isTls = first.Buffer.IsEmpty ? null : first.Buffer.FirstSpan[0] == TlsHandshake;
+            input.AdvanceTo(first.Buffer.Start, first.Buffer.Start);
+            return isTls;
+        }
+        catch (Exception closed) when (closed is OperationCanceledException or IOException)
+        {
+            return null;
+        }
+    }
+
     private static async Task ServeAsync(
         ConnectionContext connection, ConnectionDelegate encrypted, ConnectionDelegate plain, TimeSpan ageMax)
     {
-        PipeReader input = connection.Transport.Input;
-        ReadResult first = await input.ReadAsync(connection.ConnectionClosed).ConfigureAwait(false);
-        if (first.Buffer.IsEmpty)
+        if (await BeginsWithTlsAsync(connection.Transport.Input).ConfigureAwait(false) is not { } isTls)
             return;
-        bool isTls = first.Buffer.FirstSpan[0] == TlsHandshake;
-        input.AdvanceTo(first.Buffer.Start, first.Buffer.Start);
 
-        // Whoever keeps a connection longer would stay connected with a certificate that has expired.
+        // A caller that keeps a connection longer would stay connected with a certificate that has expired.
         using ITimer end = TimeProvider.System.CreateTimer(
             static old => ((ConnectionContext)old!).Abort(new ConnectionAbortedException("security.connection_max_age")),
             connection,

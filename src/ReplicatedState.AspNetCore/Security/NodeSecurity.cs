@@ -144,6 +144,8 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         using var presented = new X509Chain();
         presented.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
         string? problem = CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: true, null);
+        if (_options.EnableMtls)
+            problem ??= CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: false, null);
         // Without ca_file, callers may trust an authority that this computer doesn't.
         bool counts = certificates.Authorities is not null || own.TargetCertificate.NotAfter < TimeProvider.System.GetLocalNow().DateTime;
         return problem is not null && counts ? $"Others would refuse this node: {problem}." : null;

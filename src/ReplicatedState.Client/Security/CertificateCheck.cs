@@ -72,6 +72,8 @@ internal static class CertificateCheck
             return $"is valid only from {Day(certificate.NotBefore)} on";
         if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid))
             return "was issued by an authority whose certificate has expired";
+        if (flags.HasFlag(X509ChainStatusFlags.PartialChain) && chain.ChainElements.Count > 1)
+            return $"has a chain that ends before its root '{chain.ChainElements[^1].Certificate.Issuer}': add that to security.ca_file";
         if ((flags & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
             return $"was issued by '{certificate.Issuer}', which "
                 + (hasOwnAuthorities ? "security.ca_file doesn't contain" : "this computer doesn't trust: name it in security.ca_file");

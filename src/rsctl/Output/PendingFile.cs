@@ -14,11 +14,14 @@ internal sealed class PendingFile : IDisposable
 
     public PendingFile(string path)
     {
+        // The rename would replace a link, a pipe, or a device such as /dev/stdout.
+        if (_disk.DirectoryExists(path) || Path.GetDirectoryName(path) is "/dev" or "/dev/fd" || Path.GetFileName(path) == "-"
+            || IsPipe(path))
+            throw new ToolException(ExitCode.Usage, $"{path} is a directory or a stream: name a file.");
+        if (new FileInfo(path) is { LinkTarget: not null } link)
+            path = link.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
         _path = path;
         _aside = $"{path}.{Path.GetRandomFileName()[..8]}.part";
-        // The rename would replace a device such as /dev/stdout.
-        if (_disk.DirectoryExists(path) || Path.GetDirectoryName(path) is "/dev" or "/dev/fd" || Path.GetFileName(path) == "-")
-            throw new ToolException(ExitCode.Usage, $"{path} is a directory or a stream: name a file.");
         if (!_disk.DirectoryExists(Path.GetDirectoryName(path)!))
             throw new ToolException(ExitCode.Failed, $"There is no directory {Path.GetDirectoryName(path)}.");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
@@ -42,5 +45,13 @@ internal sealed class PendingFile : IDisposable
         Stream.Dispose();
         if (_disk.FileExists(_aside))
             _disk.Delete(_aside);
+    }
+
+    private bool IsPipe(string path)
+    {
+        if (!_disk.FileExists(path))
+            return false;
+        using var existing = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        return !existing.CanSeek;
     }
 }

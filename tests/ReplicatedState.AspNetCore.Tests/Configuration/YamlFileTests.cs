@@ -15,7 +15,7 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n  security:\n    cluster_token: ${EMPTY}\n", "line 3: ${EMPTY} is empty")]
     [InlineData("consensus:\n  node_id: n1\nraft:\n  pre_vote: no\n", "line 3: 'raft' doesn't stand inside")]
     [InlineData("consensus:\n  node_id: n1\n  cluster_id: c\n  raft:\n\tpre_vote: no\n", "line 5: the line is indented with a tab")]
-    [InlineData("consensus:\n  node_id: n1\n  http_port: 1\n  cluster_id: c\n\tbootstrap: auto\n", "line 5: the line is indented with a tab")]
+    [InlineData("consensus:\n  node_id: n1\n  http_port: 1\n  cluster_id: c\n\tbind_port: 2\n", "line 5: the line is indented with a tab")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
 

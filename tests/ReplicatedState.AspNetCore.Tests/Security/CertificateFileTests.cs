@@ -77,7 +77,9 @@ public sealed class CertificateFileTests : IDisposable
             "/missing/node.pem (security.cert_file) can't be used: the file doesn't exist.", Refusal(), StringComparison.Ordinal);
 
         string Refusal() => Assert.Throws<InvalidConfigurationException>(() => new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []), new LiveOptions(new ConfigurationManager(), []), loggers.CreateLogger<NodeSecurity>())).Message;
+            new NodeConfiguration(options, NodeAddresses.Of(options), []),
+            new LiveOptions(new ConfigurationManager(), []),
+            loggers.CreateLogger<NodeSecurity>())).Message;
     }
 
     [Fact]
@@ -90,7 +92,9 @@ public sealed class CertificateFileTests : IDisposable
         using var loggers = new RecordedWarnings();
         var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(12));
         var security = new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []), new LiveOptions(new ConfigurationManager(), []), loggers.CreateLogger<NodeSecurity>());
+            new NodeConfiguration(options, NodeAddresses.Of(options), []),
+            new LiveOptions(new ConfigurationManager(), []),
+            loggers.CreateLogger<NodeSecurity>());
         using var watch = new CertificateWatch(security, time, loggers.CreateLogger<CertificateWatch>());
         await watch.StartAsync(CancellationToken.None);
         Assert.Empty(loggers.Messages);

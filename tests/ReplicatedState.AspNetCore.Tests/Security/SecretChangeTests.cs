@@ -57,9 +57,10 @@ public sealed class SecretChangeTests
     }
 
     [Theory]
-    [InlineData(true, "expired on")]
-    [InlineData(false, "which security.ca_file doesn't contain")]
-    public async Task A_running_node_keeps_its_certificate_if_the_next_one_would_be_refused(bool isExpired, string reason)
+    [InlineData(-1, false, "expired on")]
+    [InlineData(1, false, "may not be used by a client")]
+    [InlineData(1, true, "which security.ca_file doesn't contain")]
+    public async Task A_running_node_keeps_its_certificate_if_the_next_one_would_be_refused(int days, bool isForeign, string reason)
     {
         using var authority = new TestAuthority();
         using var other = new TestAuthority("Another authority");
@@ -67,7 +68,7 @@ public sealed class SecretChangeTests
         (node.Keys["security.ca_file"], node.Keys["security.cert_file"]) = (authority.CaFile, authority.Issue("n1.pem", ["n1"]));
         await node.StartAsync();
 
-        string next = isExpired ? authority.Issue("next.pem", ["n1"], daysValid: -1) : other.Issue("next.pem", ["n1"], daysValid: 1);
+        string next = (isForeign ? other : authority).Issue("next.pem", ["n1"], days, isForServersOnly: true);
         File.Move(next, node.Keys["security.cert_file"], overwrite: true);
 
         await node.HoldsAsync("the warning", async () =>

@@ -23,7 +23,7 @@ internal sealed class TestAuthority : IDisposable
     public string CaFile => Path.Combine(_directory, "ca.pem");
 
     /// <summary>Issues a certificate for names and 127.0.0.1; returns the file with certificate and key.</summary>
-    public string Issue(string file, string[] names, int daysValid = 90)
+    public string Issue(string file, string[] names, int daysValid = 90, bool isForServersOnly = false)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={names[0]}", key, HashAlgorithmName.SHA256);
@@ -32,6 +32,8 @@ internal sealed class TestAuthority : IDisposable
             alternatives.AddDnsName(name);
         alternatives.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(alternatives.Build());
+        if (isForServersOnly)
+            request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false));
         byte[] serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7F;
         using X509Certificate2 issued = request.Create(

@@ -28,7 +28,8 @@ public sealed class RsctlSingleNodeTests : IDisposable
             Assert.Equal(["system", "north", South], status["groups"].Each("name"));
             string pages = await RunAsync("log", "dump", "-g", "north", "--from", "5", "--limit", "1050", "-o", "json").SucceedsAsync();
             Assert.Equal(Enumerable.Range(5, 1050), pages.Trim().Split('\n').Select(static line => (int)JsonNode.Parse(line)!["index"]!));
-            await RunAsync("snapshot", "save", backup).SucceedsAsync();
+            string link = File.CreateSymbolicLink(Path.Combine(_directory, "latest"), backup).FullName;
+            await RunAsync("snapshot", "save", link).SucceedsAsync();
         }
 
         Assert.Matches($"{South} +meter +1 ", await RunAsync("snapshot", "inspect", backup).SucceedsAsync());
