@@ -20,6 +20,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: replicatedstate_ready{job="replicatedstate",instance="n1"}
+        values: 1x20 0x40 1x40
+    alert_rule_test:
+      - { alertname: ReplicatedStateNotReady, eval_time: 21m }
+      - alertname: ReplicatedStateNotReady
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: replicatedstate, instance: n1 }
+            exp_annotations:
+              summary: "n1 can't take calls"
+              runbook: docs/runbook.md#replicatedstatenotready
+      - { alertname: ReplicatedStateNotReady, eval_time: 90m }
+
+  - interval: 1m
+    input_series:
       - series: replicatedstate_cluster_healthy_nodes{job="replicatedstate",instance="n1"}
         values: 3x20 2x40 3x40
       - series: replicatedstate_cluster_size{job="replicatedstate",instance="n1"}

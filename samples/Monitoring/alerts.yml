@@ -10,6 +10,14 @@ groups:
           summary: "{{ $labels.instance }} doesn't answer Prometheus"
           runbook: docs/runbook.md#replicatedstatenodedown
 
+      - alert: ReplicatedStateNotReady
+        expr: replicatedstate_ready == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} can't take calls"
+          runbook: docs/runbook.md#replicatedstatenotready
+
       - alert: ReplicatedStateMemberUnreachable
         expr: replicatedstate_cluster_healthy_nodes < replicatedstate_cluster_size
         for: 2m
@@ -91,7 +99,7 @@ groups:
           runbook: docs/runbook.md#replicatedstateclockskew
 
       - alert: ReplicatedStateQuarantine
-        expr: replicatedstate_quarantined == 1
+        expr: replicatedstate_quarantined == 1 or increase(replicatedstate_quarantines_total[5m]) > 0
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -35,9 +35,9 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
         group.MapGet("/metrics", endpoints.ServiceProvider.GetRequiredService<PrometheusExporter>().AnswerAsync)
             .RequireRole(AccessRole.Viewer);
         group.MapGet("/status", StatusAsync).RequireRole(AccessRole.Viewer);
-        group.MapGet("/health", HealthAsync);
-        group.MapGet("/health/ready", ReadinessAsync);
-        group.MapGet("/health/live", LivenessAsync);
+        group.MapMethods("/health", [HttpMethods.Get, HttpMethods.Head], HealthAsync);
+        group.MapMethods("/health/ready", [HttpMethods.Get, HttpMethods.Head], ReadinessAsync);
+        group.MapMethods("/health/live", [HttpMethods.Get, HttpMethods.Head], LivenessAsync);
         ClusterRoutes.Map(group, options.Current.AdminApi.Enabled);
         ConsensusHeaders.AddTo(group);
         return group;

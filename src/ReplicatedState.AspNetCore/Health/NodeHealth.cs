@@ -57,7 +57,7 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
 
-    private string? GroupFailure(GroupStatus group, NodeStatus status)
+    private static string? GroupFailure(GroupStatus group, NodeStatus status)
     {
         if (group.Quarantine is { } quarantine)
             return quarantine;
@@ -65,9 +65,17 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return $"The machine of group '{group.Name}' halted: {halted}";
         if (group.Leader == RaftId.None)
             return $"Group '{group.Name}' has no leader that this node knows of.{DisconnectedMembers(status)}";
-        if (group.LeaderSilenceMs > 2 * configuration.Options.Raft.ElectionTimeoutMax.TotalMilliseconds)
+        if (group.IsLeaderSilent)
             return $"This node has received nothing from '{group.LeaderName}', the leader of group '{group.Name}', "
                 + $"for {group.LeaderSilenceMs / 1000} s.";
+        return LagOf(group);
+    }
+
+    /// <summary>Why a group's machine doesn't keep up with its log; null if it does.</summary>
+    public static string? LagOf(GroupStatus group)
+    {
+        if (group.CallMs > BehindMsMax)
+            return $"The machine of group '{group.Name}' has been in one command or query for {group.CallMs / 1000} s.";
         ulong committed = Math.Max(group.Commit, group.LeaderCommit);
         if (!group.HasCaughtUp)
             return $"Group '{group.Name}' restores its state: it has applied {group.Applied} of {committed} entries.";

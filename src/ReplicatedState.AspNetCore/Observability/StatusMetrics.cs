@@ -53,7 +53,7 @@ internal sealed class StatusMetrics(
     private void PublishConsensus()
     {
         Gauge("is_leader", null, "1 if this node leads", PerGroup(g => Flag(g.Role == RaftRole.Leader)));
-        Gauge("has_quorum", null, "1 if this node knows a leader, or leads and hears from a majority",
+        Gauge("has_quorum", null, "1 if this node hears a leader, or leads and hears from a majority",
             PerGroup(g => Flag(GroupSelection.HasQuorum(g))));
         Gauge("term", null, "The current term", PerGroup(g => g.Term));
         Counter("leader.elections", "{election}", "Terms in which this node learnt of a leader", PerGroup(g => g.Activity.Elections));
@@ -66,6 +66,7 @@ internal sealed class StatusMetrics(
         Gauge("apply.lag.entries", "{entry}", "Committed entries that this node hasn't applied",
             PerGroup(g => Math.Max(0, (double)Math.Max(g.Commit, g.LeaderCommit) - g.Applied)));
         Gauge("quarantined", null, "1 if this replica's state isn't trusted", PerGroup(g => Flag(g.Quarantine is not null)));
+        Counter("quarantines", "{quarantine}", "Times that this replica went into quarantine", PerGroup(g => g.Activity.Quarantines));
         Gauge("machine.halted", null, "1 if the machine answers nothing, for another reason than a quarantine",
             PerGroup(g => Flag(g.HaltReason is not null && g.Quarantine is null)));
         Gauge("machine.version", null, "The machine version in effect", PerGroup(g => g.MachineVersion));

@@ -16,12 +16,12 @@ internal static class GroupSelection
     }
 
     /// <summary>
-    /// Whether the group has a quorum. A leader counts the voters that have answered recently; on other nodes, a known leader is enough.
+    /// Whether the group has a quorum. A leader counts the voters that have answered recently; other nodes must hear a leader.
     /// </summary>
     public static bool HasQuorum(GroupStatus group)
     {
         if (group.Role != RaftRole.Leader)
-            return !group.Leader.IsNone;
+            return !group.Leader.IsNone && !group.IsLeaderSilent;
         return group.Configuration.HasQuorum(voter => group.Peers.All(peer => peer.Id != voter || peer.RecentlyActive));
     }
 

@@ -66,10 +66,9 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
     }
 
     private static string? LagOf(NodeStatus status) => status.Groups
-        .Where(static group => group.HaltReason is null && !group.HasCaughtUp)
-        .Select(static group =>
-            $"Group '{group.Name}' has applied {group.Applied} of {Math.Max(group.Commit, group.LeaderCommit)} committed entries.")
-        .FirstOrDefault();
+        .Where(static group => group.HaltReason is null)
+        .Select(NodeHealth.LagOf)
+        .FirstOrDefault(static lag => lag is not null);
 
     private static string? TroubleOf(NodeStatus status) => status.Groups
         .Select(static group => group.Quarantine ?? group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)

@@ -225,7 +225,7 @@ internal sealed class Administrator(
         return AdministrationOutcome.Refuse(
             AdministrationRefusal.UnknownGroup,
             group is null
-                ? "The cluster has several machines, or none, so the group must be named."
+                ? "The cluster has several machines, or none, so the group must be named (?group=, or --group)."
                 : $"The cluster has no group '{group}'.");
     }
 

@@ -26,7 +26,8 @@ internal sealed class NodeData(
             {
                 if (replicas.Find(group)?.Status is { HaltReason: { } reason } status)
                     throw new AdministrationRefusedException(
-                        AdministrationRefusal.Rejected, $"The group '{status.Name}' can't be saved on this node: {reason}");
+                        AdministrationRefusal.Rejected,
+                        $"The group '{status.Name}' can't be saved on '{node.Options.Name}'; ask another node. {reason}");
                 files.Add(snapshots.OpenFrom(group, index));
             }
 
@@ -46,7 +47,9 @@ internal sealed class NodeData(
     {
         GroupStatus status = replicas.Find(group)?.Status ?? throw new AdministrationRefusedException(
             AdministrationRefusal.UnknownGroup,
-            group is null ? "This node runs several machines, or none, so the group must be named." : $"This node has no group '{group}'.");
+            group is null
+                ? "This node runs several machines, or none, so the group must be named (?group=, or --group)."
+                : $"This node has no group '{group}'.");
         StateMachineManifest? manifest =
             status.Group == GroupId.System ? SystemMachine.Manifest : machines.DefinitionOf(status.Machine)?.Manifest;
         var listing = new LogListing(

@@ -133,7 +133,7 @@ internal sealed class GroupParts
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
-        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession);
+        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);

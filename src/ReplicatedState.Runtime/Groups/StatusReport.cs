@@ -74,6 +74,8 @@ internal sealed class StatusReport(
             LeaderCommit = catchingUp.Committed,
             BehindMs = catchingUp.BehindMs,
             LeaderSilenceMs = catchingUp.SilenceMs,
+            IsLeaderSilent = catchingUp.SilenceMs > 2L * node.Options.Raft.ElectionTimeoutMaxMs,
+            CallMs = apply.CallMs,
             HasCaughtUp = machine.IsFilled && catchingUp.HasCaughtUp,
             LastTerm = status.Last.Term,
             Activity = DescribeActivity(),
@@ -100,6 +102,7 @@ internal sealed class StatusReport(
             Elections = elections.Won,
             ElectionsFailed = elections.Lost,
             LeaderChanges = elections.LeaderChanges,
+            Quarantines = trust.Quarantines,
             Snapshots = capture.Taken,
         };
     }

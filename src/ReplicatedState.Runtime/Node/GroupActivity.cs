@@ -31,6 +31,9 @@ public sealed class GroupActivity
     /// <summary>How often this node has seen another node than before become the leader.</summary>
     public long LeaderChanges { get; init; }
 
+    /// <summary>How often this replica went into quarantine.</summary>
+    public long Quarantines { get; init; }
+
     /// <summary>Snapshots of its own state that this node has written.</summary>
     public long Snapshots { get; init; }
 }

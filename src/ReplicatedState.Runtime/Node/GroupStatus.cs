@@ -103,6 +103,15 @@ public sealed record GroupStatus(
     /// <summary>For how many milliseconds the leader has been silent towards this replica; 0 on the leader itself.</summary>
     public long LeaderSilenceMs { get; init; }
 
+    /// <summary>
+    /// Whether that is more than two of the longest election timeouts. A node that doesn't campaign, such as a learner, goes on naming its
+    /// last leader.
+    /// </summary>
+    public bool IsLeaderSilent { get; init; }
+
+    /// <summary>For how many milliseconds a slow command or query has kept the machine busy; 0 if none does.</summary>
+    public long CallMs { get; init; }
+
     /// <summary>Whether the replica has applied everything that was committed when the node came back. Until then its calls wait.</summary>
     public bool HasCaughtUp { get; init; }
 

@@ -39,6 +39,13 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         if (nowMs < _nextCheckMs)
             return;
         _nextCheckMs = nowMs + node.Options.Storage.SpaceCheckIntervalMs;
+        if (!node.IsStopped && !directory.HasIdentity)
+        {
+            // Writes to deleted files succeed, and are gone when the process ends.
+            node.Fail($"The node's files in {directory.Path} were deleted while it ran, so its writes aren't durable. Replace it.", null);
+            return;
+        }
+
         // Read the size each time: a device may be enlarged while the node runs.
         SpaceMarks marks = SpaceMarks.Of(node.Options.Storage, directory.Disk.TotalBytes(directory.Path));
         if (marks.LowBytes == 0)

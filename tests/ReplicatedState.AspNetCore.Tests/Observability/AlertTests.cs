@@ -121,6 +121,8 @@ public sealed class AlertTests : IAsyncLifetime
         Assert.Contains($"storage_free_bytes {900 << 20}", await StepAsync("DiskNearlyFull", 1, N3));
         N3.Computer.Free = 100 << 20;
         await FiresAsync("DiskFull", N3);
+        await FiresAsync("NotReady", N3);
+        Assert.Contains("takes no writes", await StepAsync("NotReady", 1, N3));
         Assert.Contains("it resumes when", await StepAsync("DiskFull", 1, N3));
 
         _authority.Issue("n1.pem", ["n1"]);

@@ -69,6 +69,19 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public async Task A_node_that_never_campaigns_has_no_quorum_once_its_leader_is_silent()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        await trio.Nodes[2].ShowsAsync("""has_quorum{group="stock"}""", 1);
+
+        await trio.Nodes[1].StopAsync();
+        trio.Leader.Get<Runtime.Node.ReplicatedNode>().Dispose();
+
+        await trio.Nodes[2].ShowsAsync("""has_quorum{group="stock"}""", 0);
+    }
+
+    [Fact]
     public async Task A_running_node_takes_over_the_keys_of_its_metrics()
     {
         await using var node = new ObservedNode("n1") { Keys = { ["observability.metrics.collection_interval"] = "1h" } };

@@ -33,5 +33,8 @@ public sealed class RouteSettingsTests
         Assert.Equal(HttpStatusCode.Unauthorized, (await node.GetAsync("metrics", First)).Status);
         Assert.Equal(HttpStatusCode.OK, (await node.GetAsync("metrics", Second)).Status);
         Assert.Contains(node.Log.Messages, static line => line.EndsWith("has taken over admin_api.users.", StringComparison.Ordinal));
+
+        node.Change("admin_api.api_key", First);
+        Assert.Equal(HttpStatusCode.OK, (await node.GetAsync("metrics", First)).Status);
     }
 }

@@ -54,6 +54,7 @@ public sealed class QuarantineTests : IDisposable
 
         cluster.RunUntil(() => diverging.Group()!.Quarantine is null);
         Assert.Equal(1, diverging.Group()!.SnapshotsInstalled);
+        Assert.Equal(1, diverging.Group()!.Activity.Quarantines);
         local = diverging.Query(Tally.TotalOf("a"), ReadConsistency.Local);
         Assert.Equal(ReplyStatus.Ok, local.Status);
         Assert.Equal(3, local.Number);

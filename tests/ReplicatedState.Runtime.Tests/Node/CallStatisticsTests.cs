@@ -26,6 +26,16 @@ public sealed class CallStatisticsTests
     }
 
     [Fact]
+    public void Opening_a_session_counts_only_if_it_fails()
+    {
+        var calls = new CallStatistics();
+        calls.Count(new Call { Kind = RequestKind.OpenSession }, ReplyStatus.Ok, 0);
+        calls.Count(new Call { Kind = RequestKind.OpenSession }, ReplyStatus.OutcomeUnknown, 0);
+
+        Assert.Equal((1, 1), (calls.Read(0).Total, calls.Read(0).Failed));
+    }
+
+    [Fact]
     public void Elections_are_won_once_per_term_and_lost_only_by_candidates()
     {
         var leaderless = new List<long>();

@@ -19,6 +19,37 @@ public sealed class SlowMachineTests : IDisposable
 
     public void Dispose() => HookedTally.Hook = null;
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leader_whose_machine_hangs_transfers_its_leadership_once(bool hangsEverywhere)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode first = cluster.Leader;
+        ulong term = first.Group()!.Term;
+        (hangsEverywhere ? cluster.Held : first.Actors).Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        first.Command(Tally.Add("a", 1));
+
+        cluster.RunFor(45_000);
+
+        Assert.NotEqual(first, cluster.Leader);
+        Assert.Equal(term + 1, cluster.Leader.Group()!.Term);
+    }
+
+    [Fact]
+    public void The_status_says_for_how_long_a_call_has_kept_the_machine_busy()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        cluster.Leader.Query(Tally.TotalOf("a"));
+        cluster.RunFor(5000);
+        Assert.InRange(cluster.Leader.Group()!.CallMs, 4500, 5500);
+
+        cluster.Held.Release();
+        cluster.RunFor(500);
+        Assert.Equal(0, cluster.Leader.Group()!.CallMs);
+    }
+
     [Fact]
     public void A_machine_moves_to_a_worker_while_its_commands_are_slow()
     {

@@ -67,6 +67,9 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
 
+    /// <inheritdoc cref="MachineLoans.CallMs"/>
+    public long CallMs => _loans.CallMs;
+
     /// <summary>True while committed entries wait to be applied.</summary>
     public bool HasMore => !IsSuspended && !_machine.IsLent && !_machine.IsStopped && !AwaitsStateHash && _machine.Applied < Through;
 

@@ -17,14 +17,19 @@ internal sealed class MachineLoans(
     private MachineTask? _lent;
     private int _tasks;
     private long _usedAtMs;
+    private long _lentAtMs;
 
     /// <summary>True while the worker has a task, which it finishes even if the group is retired meanwhile.</summary>
     public bool IsBusy => _tasks > 0;
+
+    /// <summary>For how long the worker has been at one slice of commands and queries; 0 if it has none.</summary>
+    public long CallMs => _lent is ApplyBatch ? core.Clock.MonotonicMs - _lentAtMs : 0;
 
     /// <summary>Gives the worker a task together with the machine that was lent for it.</summary>
     public void GiveWithMachine(MachineTask task)
     {
         _lent = task;
+        _lentAtMs = core.Clock.MonotonicMs;
         Give(task);
     }
 

@@ -24,7 +24,9 @@ internal sealed class CallStatistics
     /// <summary>Counts a call that has ended.</summary>
     public void Count(NodeRequest request, ReplyStatus status, long nowUs)
     {
-        if (request.Kind is not (RequestKind.Command or RequestKind.Query) || status == ReplyStatus.NotLeader)
+        // A command whose session can't be opened is never sent, so that failure stands for it.
+        bool isFailedSession = request.Kind == RequestKind.OpenSession && IsFailure(status);
+        if (!(request.Kind is RequestKind.Command or RequestKind.Query || isFailedSession) || status == ReplyStatus.NotLeader)
             return;
         Interlocked.Increment(ref _total);
         Interlocked.Add(ref _latencyUs, nowUs - request.ArrivedUs);

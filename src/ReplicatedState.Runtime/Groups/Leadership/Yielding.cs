@@ -6,8 +6,8 @@ using ReplicatedState.Runtime.Space;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Gives leadership up when this node can't serve the group: its disk is nearly full, its machine is halted or outdated, or it is drained.
-/// Takes it over from a leader whose release can't know that.
+/// Gives leadership up when this node can't serve the group: its disk is nearly full, its machine hangs, is halted or outdated, or it is
+/// drained. Takes it over from a leader whose release can't know that.
 /// </summary>
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
@@ -17,8 +17,14 @@ internal sealed class Yielding(
     GroupVersions versions,
     DiskSpace space,
     PeerRegistry peers,
-    Succession succession)
+    Succession succession,
+    MachineLoans loans)
 {
+    /// <summary>Callers have given up by then, so they don't repeat a query that never ends on the next leader.</summary>
+    private const long CallMsMax = 30_000;
+
+    private long _nextWhereHungMs = long.MaxValue;
+    private bool _hungAsFollower;
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
     private long _nextWithoutVersionMs;
@@ -31,6 +37,7 @@ internal sealed class Yielding(
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
         YieldWhereDrained(nowMs);
+        YieldWhereHung(nowMs);
         YieldWithoutVersion(nowMs);
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
@@ -52,6 +59,15 @@ internal sealed class Yielding(
             return false;
         nextMs = nowMs + node.Options.Raft.ElectionTimeoutMaxMs;
         return true;
+    }
+
+    /// <summary>A command may hang on every replica. A node that hung before it led keeps leading, or leadership would circle.</summary>
+    private void YieldWhereHung(long nowMs)
+    {
+        bool hangs = loans.CallMs > CallMsMax;
+        _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
+        if (IsDue(hangs && !_hungAsFollower, ref _nextWhereHungMs, nowMs))
+            succession.TransferToFit(mustTakeEntries: true, nowMs);
     }
 
     /// <summary>

@@ -39,6 +39,9 @@ internal sealed class ReplicaTrust(
     /// <summary>Whether the state is trusted.</summary>
     public ReplicaStanding Standing { get; private set; }
 
+    /// <summary>How often the replica went into quarantine since the node started.</summary>
+    public long Quarantines { get; private set; }
+
     /// <summary>
     /// The standing as the leader is told. A quarantine that isn't durable yet is reported as doubt, because a restart could undo it.
     /// </summary>
@@ -101,6 +104,7 @@ internal sealed class ReplicaTrust(
         _quarantine = record;
         _isQuarantineKept = true;
         core.AllowLeading(false);
+        Quarantines++;
         node.Log.Quarantined(record.Sentence);
         SetStanding(ReplicaStanding.Quarantined, record.Sentence);
     }
@@ -113,6 +117,7 @@ internal sealed class ReplicaTrust(
         _quarantine = new QuarantineRecord(group.Id, index, sentence);
         _isQuarantineKept = _isReleasing = false;
         core.AllowLeading(false);
+        Quarantines++;
         node.Log.Quarantined(sentence);
         // The quarantine takes effect at once. The leader is told only when the record is durable, because until then a restart would undo
         // it.

@@ -53,6 +53,9 @@ public sealed class DataDirectory : IDisposable
     /// <summary>The file that reserves space for when the device is nearly full.</summary>
     internal string ReservePath => System.IO.Path.Combine(Path, "reserve");
 
+    /// <summary>Whether the file with the identity is there.</summary>
+    internal bool HasIdentity => Disk.FileExists(System.IO.Path.Combine(Path, "node.json"));
+
     /// <summary>Creates the directory if it is missing, and locks it.</summary>
     /// <exception cref="StorageFailedException">Another process uses it, or it can't be created.</exception>
     public static DataDirectory Open(IDisk disk, string path)
