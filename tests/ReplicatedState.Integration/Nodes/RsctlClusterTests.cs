@@ -53,7 +53,7 @@ public sealed class RsctlClusterTests(RsctlCluster cluster) : IClassFixture<Rsct
         await Rsctl.RunWithAsync(trusting, "snapshot", "save", older, "--cert-file", certificate)
             .FailsAsync(6, "'deploy' has the role operator; this needs admin");
 
-        await cluster.Process("n1").SaysAsync("POST /consensus/backup was refused or failed with status 403");
+        await cluster.Process("n1").SaysAsync("POST /consensus/backup?allow_stale=False was refused or failed with status 403");
         Assert.Equal("older", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(cluster.PathOf(""), "older.*"))));
     }
 
