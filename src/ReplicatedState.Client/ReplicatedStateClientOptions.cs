@@ -1,5 +1,5 @@
 using System.Net.Security;
-using ReplicatedState.Client.Grpc;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.Client;
 
@@ -91,6 +91,18 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>How long a connection is used.</summary>
     internal TimeSpan ConnectionMaxAge => Security.UsesTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
+
+    internal ConnectionSettings Connections => new()
+    {
+        Connect = Connect,
+        Tls = Tls,
+        ConnectTimeout = ConnectTimeout,
+        IdleTimeout = Timeout.InfiniteTimeSpan,
+        MaxAge = ConnectionMaxAge,
+        KeepAlive = KeepAlive ? (KeepAliveInterval, KeepAliveTimeout) : null,
+        ReceivedBytesMax = MaxMessageSize + Wire.ClientProtocol.BatchSizeTarget,
+        Time = TimeProvider,
+    };
 
     private TlsConnector? Connector => field ??= TlsConnector.Of(this);
 

@@ -1,24 +1,18 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Transport.Grpc.Peers;
 
 namespace ReplicatedState.Transport.Grpc;
 
 /// <summary>
 /// Carries frames between nodes over gRPC. It opens streams to peers itself, and receives the streams of peers through the services that
-/// the host maps. Safe for concurrent use.
+/// the host maps. A peer that announces TCP is dialled over TCP. Safe for concurrent use.
 /// </summary>
 /// <remarks>
 /// Disposing it also ends the streams of peers and clients that the services handle, so that the server can stop without waiting for them.
 /// </remarks>
 public sealed class GrpcTransport : ITransport
 {
-    private readonly TimeProvider _time;
-    private readonly ILogger<GrpcTransport> _logger;
-    private readonly CancellationTokenSource _stopping = new();
-    private ITransportReceiver? _receiver;
-
     /// <summary>
     /// Creates a transport. It receives frames after <see cref="Start"/>, and connects to peers with <see cref="Connect"/>.
     /// </summary>
@@ -27,34 +21,21 @@ public sealed class GrpcTransport : ITransport
     {
         options.Value.Validate();
         Options = options.Value;
-        _logger = logger;
-        _time = time ?? TimeProvider.System;
+        Shared = new NodeTransport(Options.ToSettings(time ?? TimeProvider.System), logger);
     }
 
     /// <summary>The options.</summary>
     internal GrpcTransportOptions Options { get; }
 
-    /// <summary>The receiver of the peers' streams; null before <see cref="Start"/>.</summary>
-    internal ITransportReceiver? Receiver => Volatile.Read(ref _receiver);
-
-    /// <summary>Cancelled when the transport is disposed.</summary>
-    internal CancellationToken Stopping => _stopping.Token;
+    /// <summary>What all transports of the node share.</summary>
+    internal NodeTransport Shared { get; }
 
     /// <inheritdoc/>
-    public void Start(ITransportReceiver receiver)
-    {
-        if (Interlocked.CompareExchange(ref _receiver, receiver, null) is not null)
-            throw new InvalidOperationException("The transport was already started.");
-    }
+    public void Start(ITransportReceiver receiver) => Shared.Start(receiver);
 
     /// <inheritdoc/>
-    public IPeerLink Connect(string address, IPeerDialler dialler)
-    {
-        ObjectDisposedException.ThrowIf(_stopping.IsCancellationRequested, this);
-        return new PeerLink(address, dialler, Options, _time, _logger);
-    }
+    public IPeerLink Connect(string address, IPeerDialler dialler) => Shared.Connect(address, dialler);
 
     /// <summary>Ends all received streams. The links that <see cref="Connect"/> returned are disposed by their owners.</summary>
-    /// <remarks>The token source isn't disposed, because streams that are just being opened still use it.</remarks>
-    public void Dispose() => _stopping.Cancel();
+    public void Dispose() => Shared.Dispose();
 }

@@ -1,23 +1,16 @@
 using System.Net.Security;
-using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.Transport.Grpc;
 
 /// <summary>Options of the gRPC transport. They are read once, when it is created.</summary>
 public sealed class GrpcTransportOptions
 {
-    private const int FrameSizeLeast = 256 * 1024 * 1024;
-
     /// <summary>
     /// The largest command, query or result of a client in bytes (<c>transport.max_message_size</c>). At least 64 KiB. Default: 4 MiB.
     /// </summary>
     public int MaxMessageSize { get; set; } = 4 * 1024 * 1024;
-
-    /// <summary>
-    /// The largest frame between nodes. It doesn't depend on a lower <see cref="MaxMessageSize"/>, because entries that are in the log
-    /// already must be replicated.
-    /// </summary>
-    internal int FrameSizeMax => Math.Max(MaxMessageSize, FrameSizeLeast);
 
     /// <summary>How long a peer may take to answer a greeting (<c>transport.timeout</c>). At least 10 ms. Default: 10 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
@@ -85,6 +78,9 @@ public sealed class GrpcTransportOptions
     /// <summary>Protects the connections to peers by the node's certificates and token; null for what <see cref="Tls"/> says.</summary>
     internal IPeerSecurity? Security { get; set; }
 
+    /// <summary>Whether diallers that offer TCP are sent there. The host serves it on the same port.</summary>
+    internal bool AnnouncesTcp { get; set; }
+
     /// <summary>Checks all values.</summary>
     /// <exception cref="InvalidConfigurationException">A value is invalid; the message names the setting and the valid range.</exception>
     public void Validate()
@@ -102,6 +98,30 @@ public sealed class GrpcTransportOptions
         RequireAtLeast(ReconnectDelay, TimeSpan.FromMilliseconds(1), nameof(ReconnectDelay));
         RequireAtLeast(ReconnectDelayMax, ReconnectDelay, nameof(ReconnectDelayMax));
     }
+
+    internal TransportSettings ToSettings(TimeProvider time) => new()
+    {
+        MaxMessageSize = MaxMessageSize,
+        Timeout = Timeout,
+        EnableMultiplexing = EnableMultiplexing,
+        ReconnectDelay = ReconnectDelay,
+        ReconnectDelayMax = ReconnectDelayMax,
+        LaneQueueBytesMax = LaneQueueBytesMax,
+        CallsPerStreamMax = CallsPerStreamMax,
+        Security = Security,
+        CompressionLevel = EnableCompression ? CompressionLevel : null,
+        Connections = new ConnectionSettings
+        {
+            Connect = () => Security?.Connect() ?? new NodeConnector(tls: null),
+            Tls = Tls,
+            ConnectTimeout = ConnectionTimeout,
+            IdleTimeout = IdleTimeout,
+            MaxAge = Security?.ConnectionMaxAge ?? System.Threading.Timeout.InfiniteTimeSpan,
+            KeepAlive = KeepAlive ? (KeepAliveInterval, KeepAliveTimeout) : null,
+            ReceivedBytesMax = MaxMessageSize + FramesMessage.OverheadMax,
+            Time = time,
+        },
+    };
 
     private static void RequireAtLeast<T>(T value, T least, string name)
         where T : IComparable<T>

@@ -6,6 +6,7 @@ using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Grpc;
 using ReplicatedState.Transport.Grpc.Clients;
 using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 
 namespace Microsoft.Extensions.DependencyInjection;
 

@@ -4,6 +4,7 @@ using ReplicatedState.Client.Wire;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Transport.Grpc.Clients;
 using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -20,8 +21,8 @@ public sealed class ProtocolTests
             ["Apply", "Call", "CloseSession", "OpenSession", "Read", "Watch"],
             StateMachinesProtocol.Descriptor.Methods.Select(method => method.Name).Order());
         foreach (Runtime.Transport.Lane lane in Enum.GetValues<Runtime.Transport.Lane>())
-            Assert.Equal(PeerProtocol.Dial(lane).Name, PeerProtocol.Descriptor.Methods[(int)lane].Name);
-        Assert.Equal(PeerProtocol.Dial(default).ServiceName, PeerProtocol.Descriptor.FullName);
+            Assert.Equal(LaneNames.Of(lane).Method, PeerProtocol.Descriptor.Methods[(int)lane].Name);
+        Assert.Equal(LaneNames.Of(default).Service, PeerProtocol.Descriptor.FullName);
     }
 
     [Fact]

@@ -164,10 +164,8 @@ internal static class ConsensusOptionsValidator
     private static void ValidateTransport(ConsensusOptions options, ConfigurationReport report)
     {
         TransportSection transport = options.Transport;
-        if (transport.Type is "tcp")
-            report.Refuse("transport.type: the transport 'tcp' is not built yet: use grpc");
-        else if (transport.Type is not "grpc")
-            report.Refuse($"transport.type: there is no transport '{transport.Type}': use grpc");
+        if (transport.Type is not ("grpc" or "tcp"))
+            report.Refuse($"transport.type: there is no transport '{transport.Type}': use grpc or tcp");
         RequireAtLeast("transport.max_message_size", transport.MaxMessageSize, 64 * 1024, report);
         RequireBetween("transport.compression_level", transport.CompressionLevel, 0, 9, null, report);
         if (transport is { EnableCompression: true, CompressionLevel: 0 })

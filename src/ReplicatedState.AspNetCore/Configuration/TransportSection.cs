@@ -3,7 +3,9 @@ namespace ReplicatedState.AspNetCore;
 /// <summary>How nodes communicate with each other: keys <c>transport.*</c>.</summary>
 public sealed class TransportSection
 {
-    /// <summary>The transport: <c>grpc</c>. Default: <c>grpc</c>.</summary>
+    /// <summary>
+    /// The transport over which peers and clients are asked to reach this node: <c>grpc</c> or <c>tcp</c>. Default: <c>grpc</c>.
+    /// </summary>
     public string Type { get; set; } = "grpc";
 
     /// <summary>
@@ -14,7 +16,7 @@ public sealed class TransportSection
     /// <summary>The longest time that a single call may take; at least the heartbeat interval. Default: 10 s.</summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether idle connections are checked with HTTP/2 pings. Default: true.</summary>
+    /// <summary>Whether idle connections are checked with pings. Default: true.</summary>
     public bool KeepAlive { get; set; } = true;
 
     /// <summary>How long a connection is idle before a ping is sent; at least 1 s. Default: 1 s.</summary>

@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Connections;
-using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.AspNetCore.Endpoints;
 

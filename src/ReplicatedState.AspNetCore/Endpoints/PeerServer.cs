@@ -14,10 +14,11 @@ using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport.Grpc;
+using ReplicatedState.Transport.Tcp;
 
 namespace ReplicatedState.AspNetCore.Endpoints;
 
-/// <summary>The server for peers and gRPC clients.</summary>
+/// <summary>The server for peers and clients.</summary>
 /// <remarks>
 /// It is separate from the application's server, for three reasons: settings for a website (hosts, redirections, authorization,
 /// compression, limits) don't affect the traffic between nodes; it listens before the application's other services start; and an
@@ -80,7 +81,12 @@ internal sealed class PeerServer(
     private WebApplication Build()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure).UseSockets(static sockets =>
+        {
+            // The pool thread that has read a socket goes on to handle the bytes. That can hold up only their own connection.
+            sockets.UnsafePreferInlineScheduling = true;
+            sockets.WaitForDataBeforeAllocatingBuffer = false;
+        });
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
         builder.Services.AddSingleton(transport);
@@ -127,6 +133,12 @@ internal sealed class PeerServer(
             });
         else
             endpoints.ForEach(endpoint => endpoint.Use(limit.Guard));
+
+        if (transport.Options.AnnouncesTcp)
+        {
+            var tcp = new TcpServer(transport.Shared, sink, clock, guard, loggers.CreateLogger<TcpServer>());
+            endpoints.ForEach(endpoint => endpoint.Use(tcp.Before));
+        }
 
         // TLS is below HTTP here, so requests name the scheme of unencrypted HTTP.
         kestrel.AllowAlternateSchemes = true;

@@ -120,6 +120,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         {
             grpc.Security = security;
             TransportSection transport = configuration.Options.Transport;
+            grpc.AnnouncesTcp = transport.Type == "tcp";
             grpc.MaxMessageSize = transport.MaxMessageSize;
             grpc.Timeout = transport.Timeout;
             grpc.KeepAlive = transport.KeepAlive;

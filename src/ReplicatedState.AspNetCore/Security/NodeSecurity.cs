@@ -3,9 +3,9 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Client;
-using ReplicatedState.Client.Grpc;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.AspNetCore.Security;
 

@@ -5,16 +5,18 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Transport.Grpc.Clients;
+using ReplicatedState.Transport;
+using ReplicatedState.Transport.Clients;
+using GrpcStatus = Grpc.Core.Status;
 
 namespace ReplicatedState.AspNetCore.Security;
 
 /// <summary>
-/// Stands before the services for peers and gRPC clients: every request passes here, and is refused with the cause if its connection or its
+/// Stands before the services for peers and clients: every request passes here, and is refused with the cause if its connection or its
 /// caller doesn't suffice.
 /// </summary>
 internal sealed partial class PeerPortGuard(
-    NodeSecurity security, CallerAuthentication callers, OpenAccess open, ILogger<PeerPortGuard> logger)
+    NodeSecurity security, CallerAuthentication callers, OpenAccess open, ILogger<PeerPortGuard> logger) : IStreamGuard
 {
     private const string PeerService = "/replicatedstate.peer.";
     private const string ErrorTrailer = "consensus-error";
@@ -22,39 +24,49 @@ internal sealed partial class PeerPortGuard(
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _logged = [];
 
-    /// <summary>Answers a request, or refuses it.</summary>
+    /// <summary>Answers a gRPC request, or refuses it.</summary>
     public async Task AnswerAsync(HttpContext context, RequestDelegate next)
     {
-        ConnectionIdentity? connection = context.Features.Get<ConnectionIdentity>();
-        if (RefusalOf(context, connection) is { } unprotected)
+        if (await CheckAsync(context).ConfigureAwait(false) is { } refusal)
         {
-            Refuse(context, StatusCode.Unauthenticated, unprotected);
+            Refuse(context, refusal.StatusCode, refusal.Detail);
             return;
         }
 
-        // Routing ignores letter case, so this check must too.
-        if (context.Request.Path.Value?.StartsWith(PeerService, StringComparison.OrdinalIgnoreCase) == true)
-        {
-            PeerProof? proof = security.CheckPeer(connection, context.Request.Headers[NodeToken.Header], out string? refusal);
-            if (refusal is not null)
-            {
-                Refuse(context, StatusCode.Unauthenticated, refusal);
-                return;
-            }
-
-            if (proof is not null)
-                context.Features.Set(proof);
-            if (security.AnswerProof is { } own)
-                context.Response.Headers[NodeToken.Header] = own;
-        }
-        else if (!IsProbe(context) && !await AdmitAsync(context).ConfigureAwait(false))
-        {
-            return;
-        }
-
-        using IDisposable? revocation =
-            callers.IsRequired && context.Features.Get<ClientIdentity>() is { } client ? callers.Watch(client.Name, context.Abort) : null;
+        using IDisposable? revocation = Watch(context, context.Abort);
         await next(context).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<GrpcStatus?> CheckAsync(HttpContext request)
+    {
+        ConnectionIdentity? connection = request.Features.Get<ConnectionIdentity>();
+        GrpcStatus? refusal = null;
+        if (RefusalOf(request, connection) is { } unprotected)
+            refusal = new GrpcStatus(StatusCode.Unauthenticated, unprotected);
+        else if (request.Request.Path.Value?.StartsWith(PeerService, StringComparison.OrdinalIgnoreCase) == true) // as routing compares
+            refusal = CheckPeer(request, connection);
+        else if (!IsProbe(request))
+            refusal = await CheckClientAsync(request).ConfigureAwait(false);
+        if (refusal is { Detail: var reason })
+            Log(request, reason);
+        return refusal;
+    }
+
+    /// <inheritdoc/>
+    public IDisposable? Watch(HttpContext request, Action revoke) =>
+        callers.IsRequired && request.Features.Get<ClientIdentity>() is { } client ? callers.Watch(client.Name, revoke) : null;
+
+    private GrpcStatus? CheckPeer(HttpContext context, ConnectionIdentity? connection)
+    {
+        PeerProof? proof = security.CheckPeer(connection, context.Request.Headers[NodeToken.Header], out string? refusal);
+        if (refusal is not null)
+            return new GrpcStatus(StatusCode.Unauthenticated, refusal);
+        if (proof is not null)
+            context.Features.Set(proof);
+        if (security.AnswerProof is { } own)
+            context.Response.Headers[NodeToken.Header] = own;
+        return null;
     }
 
     /// <summary>Probes need no credentials, as over HTTP.</summary>
@@ -73,34 +85,25 @@ internal sealed partial class PeerPortGuard(
             : null;
     }
 
-    private async Task<bool> AdmitAsync(HttpContext context)
+    private async ValueTask<GrpcStatus?> CheckClientAsync(HttpContext context)
     {
         (Caller? caller, string problem) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
         if (caller is null)
-        {
-            Refuse(context, StatusCode.Unauthenticated, problem);
-            return false;
-        }
-
+            return new GrpcStatus(StatusCode.Unauthenticated, problem);
         if (caller.Role == AccessRole.None)
-        {
-            Refuse(context, StatusCode.PermissionDenied, $"'{caller.Name}' has no role: name it in admin_api.users.");
-            return false;
-        }
-
+            return new GrpcStatus(StatusCode.PermissionDenied, $"'{caller.Name}' has no role: name it in admin_api.users.");
         if (ReferenceEquals(caller, Caller.Anonymous))
             open.Serve(context);
         context.Features.Set(new ClientIdentity(
             caller.Name,
             caller.IsMember,
             caller.Role >= AccessRole.Operator ? null : $"'{caller.Name}' has the role viewer, which permits queries and no commands."));
-        return true;
+        return null;
     }
 
     /// <summary>Answers with a gRPC status, which is in the headers if there is no message.</summary>
-    private void Refuse(HttpContext context, StatusCode status, string message)
+    private static void Refuse(HttpContext context, StatusCode status, string message)
     {
-        Log(context, message);
         context.Response.ContentType = "application/grpc";
         context.Response.Headers["grpc-status"] = ((int)status).ToString(CultureInfo.InvariantCulture);
         context.Response.Headers["grpc-message"] = Uri.EscapeDataString(message);

@@ -1,22 +1,21 @@
 using Grpc.Core;
-using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
 using Polly;
 using Polly.CircuitBreaker;
 using Polly.Timeout;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Grpc;
 
 /// <summary>
-/// A node that is reached over gRPC, with one connection and one stream. The stream is opened on demand, and again after it ended. Safe for
-/// concurrent use.
+/// A node that is reached with one connection and one stream: over gRPC, or over TCP if the node announces that. The stream is opened on
+/// demand, and again after it ended. Safe for concurrent use.
 /// </summary>
 public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 {
     private readonly Lock _gate = new();
-    private readonly GrpcChannel _channel;
-    private readonly CallInvoker _invoker;
+    private readonly NodeDialler _dialler;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
@@ -42,8 +41,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _security = options.Security;
         _connectionMaxAge = options.ConnectionMaxAge;
         _logger = logger;
-        _channel = GrpcConnection.Open(address, options);
-        _invoker = _channel.CreateCallInvoker();
+        _dialler = new NodeDialler(address, options.Connections, logger);
         _opening = CreateOpening(options);
     }
 
@@ -101,7 +99,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
 
         await serving.ConfigureAwait(false);
-        _channel.Dispose();
+        _dialler.Dispose();
     }
 
     private CallStream? Stream()
@@ -142,8 +140,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         {
             await _opening.ExecuteAsync(
                 static async (state, cancellation) =>
-                    await state.stream.OpenAsync(state._invoker, state._security, cancellation).ConfigureAwait(false),
-                (stream, _invoker, _security),
+                    await state.stream.OpenAsync(state._dialler, state._security, cancellation).ConfigureAwait(false),
+                (stream, _dialler, _security),
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException)
@@ -154,7 +152,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             return;
         }
 
-        LogOpened(_logger, Address);
+        LogOpened(_logger, Address, stream.Transport);
         string end = await stream.ServeAsync().ConfigureAwait(false);
         LogEnded(_logger, Address, end);
     }
@@ -182,8 +180,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         return builder.AddTimeout(options.ConnectTimeout > least ? options.ConnectTimeout : least).Build();
     }
 
-    [LoggerMessage(80, LogLevel.Debug, "The stream to {Address} is open.")]
-    private static partial void LogOpened(ILogger logger, string address);
+    [LoggerMessage(80, LogLevel.Debug, "The stream to {Address} is open ({Transport}).")]
+    private static partial void LogOpened(ILogger logger, string address, string transport);
 
     [LoggerMessage(81, LogLevel.Debug, "The stream to {Address} could not be opened: {Reason}")]
     private static partial void LogNotOpened(ILogger logger, string address, string reason);

@@ -23,7 +23,7 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
     /// <returns>The encrypted connection, and the names in the node's certificate.</returns>
     /// <exception cref="TlsRefusedException">This side refuses the certificate, or the node speaks no TLS.</exception>
     public async Task<(Stream Connection, IReadOnlyList<string> Names)> EncryptAsync(
-        Stream connection, string host, CancellationToken cancellation)
+        Stream connection, string host, bool isHttp2, CancellationToken cancellation)
     {
         CertificateSet current = certificates.Current;
         string? problem = null;
@@ -35,7 +35,7 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
                 new SslClientAuthenticationOptions
                 {
                     TargetHost = host.Trim('[', ']'),
-                    ApplicationProtocols = [SslApplicationProtocol.Http2],
+                    ApplicationProtocols = isHttp2 ? [SslApplicationProtocol.Http2] : null,
                     ClientCertificateContext = current.Own,
                     CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                     RemoteCertificateValidationCallback = (_, presented, chain, _) =>

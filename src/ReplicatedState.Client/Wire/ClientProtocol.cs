@@ -20,14 +20,17 @@ internal static class ClientProtocol
     /// </summary>
     public const string MessageSizeHeader = "max-message-size";
 
-    public static Method<WireMessage, WireMessage> Call { get; } =
-        new(MethodType.DuplexStreaming, ServiceName, "Call", WireMessage.Marshaller, WireMessage.Marshaller);
+    /// <summary>The stream of calls.</summary>
+    public static StreamName Call { get; } = new(ServiceName, "Call");
 
     /// <summary>Creates this side's header.</summary>
     public static Metadata Accept(int messageSizeMax) =>
         new() { { MessageSizeHeader, messageSizeMax.ToString(CultureInfo.InvariantCulture) } };
 
     /// <summary>Returns the maximum size that the other side announced; null if its release doesn't announce one.</summary>
-    public static int? AcceptedBy(Metadata headers) =>
-        int.TryParse(headers.GetValue(MessageSizeHeader), NumberStyles.None, CultureInfo.InvariantCulture, out int size) ? size : null;
+    public static int? AcceptedBy(Metadata headers) => SizeIn(headers.GetValue(MessageSizeHeader));
+
+    /// <summary>Returns the size in a <see cref="MessageSizeHeader"/>; null if there is none.</summary>
+    public static int? SizeIn(string? header) =>
+        int.TryParse(header, NumberStyles.None, CultureInfo.InvariantCulture, out int size) ? size : null;
 }

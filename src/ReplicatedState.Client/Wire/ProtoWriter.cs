@@ -51,8 +51,13 @@ internal ref struct ProtoWriter(Span<byte> into)
     /// <summary>Writes a bytes field, unless it is empty.</summary>
     public void Field(int number, ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty)
-            return;
+        if (!bytes.IsEmpty)
+            Item(number, bytes);
+    }
+
+    /// <summary>Writes an item of a repeated bytes field, even if it is empty.</summary>
+    public void Item(int number, ReadOnlySpan<byte> bytes)
+    {
         Frame(number, bytes.Length);
         bytes.CopyTo(_into[_position..]);
         _position += bytes.Length;

@@ -2,13 +2,12 @@ using System.Threading.Tasks.Sources;
 
 namespace ReplicatedState.Client.Wire;
 
-/// <summary>
-/// Wakes the loop that writes a stream. It allocates no memory, and the loop continues on the thread that called <see cref="Set"/>.
-/// </summary>
-/// <remarks>
-/// The first write of an idle stream therefore starts at once. Items that arrive during a write are combined into the next one.
-/// </remarks>
-internal sealed class WakeSignal : IValueTaskSource
+/// <summary>Wakes the loop that writes a stream. It allocates no memory.</summary>
+/// <param name="isDeferred">
+/// False: the loop continues on the thread that calls <see cref="Set"/>, for items that are batches already. True: it continues behind the
+/// work that waits in the thread pool, so that one write takes all the items that this work adds.
+/// </param>
+internal sealed class WakeSignal(bool isDeferred = false) : IValueTaskSource, IThreadPoolWorkItem
 {
     private const int Idle = 0;
     private const int Signalled = 1;
@@ -36,11 +35,16 @@ internal sealed class WakeSignal : IValueTaskSource
                 case Idle or Signalled:
                     return;
                 case Waiting when Interlocked.CompareExchange(ref _state, Idle, Waiting) == Waiting:
-                    _core.SetResult(true);
+                    if (isDeferred)
+                        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+                    else
+                        _core.SetResult(true);
                     return;
             }
         }
     }
+
+    void IThreadPoolWorkItem.Execute() => _core.SetResult(true);
 
     void IValueTaskSource.GetResult(short token) => _core.GetResult(token);
 

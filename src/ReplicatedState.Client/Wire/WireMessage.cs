@@ -1,11 +1,10 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using Grpc.Core;
 
 namespace ReplicatedState.Client.Wire;
 
-/// <summary>The bytes of one gRPC message in pooled memory, to be sent or just received. Its owner disposes it.</summary>
-internal sealed class WireMessage : IDisposable
+/// <summary>The bytes of one message in pooled memory, to be sent or just received. Its owner disposes it.</summary>
+internal sealed class WireMessage : IOutgoingMessage, IDisposable
 {
     private const int PooledMax = 1024;
     private static readonly ConcurrentQueue<WireMessage> Pool = new();
@@ -16,15 +15,6 @@ internal sealed class WireMessage : IDisposable
     private WireMessage()
     {
     }
-
-    /// <summary>Copies the bytes once between gRPC's buffers and the pooled memory.</summary>
-    public static Marshaller<WireMessage> Marshaller { get; } = new(Serialize, Deserialize);
-
-    /// <summary>
-    /// As <see cref="Marshaller"/>, but disposes a message after serializing it. For replies that gRPC writes when their creator no longer
-    /// owns them.
-    /// </summary>
-    public static Marshaller<WireMessage> LastMarshaller { get; } = new(SerializeLast, Deserialize);
 
     /// <summary>The bytes written so far.</summary>
     public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length);
@@ -63,6 +53,17 @@ internal sealed class WireMessage : IDisposable
         return next;
     }
 
+    /// <summary>Copies a received message into one piece of memory.</summary>
+    public static WireMessage Copy(in ReadOnlySequence<byte> bytes)
+    {
+        WireMessage message = Rent(Math.Max((int)bytes.Length, 1));
+        bytes.CopyTo(message.Append((int)bytes.Length));
+        return message;
+    }
+
+    /// <inheritdoc/>
+    public void WriteTo(Span<byte> into) => Bytes.CopyTo(into);
+
     /// <summary>Moves the bytes to a larger buffer.</summary>
     public void Grow(int capacity)
     {
@@ -83,25 +84,5 @@ internal sealed class WireMessage : IDisposable
             return;
         Interlocked.Increment(ref _pooled);
         Pool.Enqueue(this);
-    }
-
-    private static void Serialize(WireMessage message, SerializationContext context)
-    {
-        context.SetPayloadLength(message._length);
-        context.GetBufferWriter().Write(message.Bytes);
-        context.Complete();
-    }
-
-    private static void SerializeLast(WireMessage message, SerializationContext context)
-    {
-        using (message)
-            Serialize(message, context);
-    }
-
-    private static WireMessage Deserialize(DeserializationContext context)
-    {
-        WireMessage message = Rent(Math.Max(context.PayloadLength, 1));
-        context.PayloadAsReadOnlySequence().CopyTo(message.Append(context.PayloadLength));
-        return message;
     }
 }

@@ -1,5 +1,6 @@
 using Google.Protobuf.Reflection;
 using Grpc.Core;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Protocol.Client.V1;
 
@@ -18,15 +19,12 @@ internal static class StateMachinesProtocol
     /// <summary>Called by gRPC when the service is mapped, with null as the service. gRPC finds the handlers by their names.</summary>
     public static void BindService(ServiceBinderBase binder, ServiceBase? service)
     {
-        binder.AddMethod(
-            new Method<CallBatch, WireMessage>(
-                MethodType.DuplexStreaming, ClientProtocol.ServiceName, "Call", CallBatch.Marshaller, WireMessage.Marshaller),
-            (DuplexStreamingServerMethod<CallBatch, WireMessage>?)null);
+        GrpcAcceptedStream.Bind(binder, ClientProtocol.Call);
         foreach (string name in UnaryNames)
         {
             binder.AddMethod(
                 new Method<UnaryCall, WireMessage>(
-                    MethodType.Unary, ClientProtocol.ServiceName, name, UnaryCall.Marshaller, WireMessage.LastMarshaller),
+                    MethodType.Unary, ClientProtocol.ServiceName, name, UnaryCall.Marshaller, MessageMarshallers.Owned),
                 (UnaryServerMethod<UnaryCall, WireMessage>?)null);
         }
     }
@@ -36,7 +34,7 @@ internal static class StateMachinesProtocol
     public abstract class ServiceBase
     {
         public abstract Task Call(
-            IAsyncStreamReader<CallBatch> requests, IServerStreamWriter<WireMessage> responses, ServerCallContext context);
+            IAsyncStreamReader<GrpcAcceptedStream> requests, IServerStreamWriter<IOutgoingMessage> responses, ServerCallContext context);
 
         public abstract Task<WireMessage> Apply(UnaryCall request, ServerCallContext context);
 

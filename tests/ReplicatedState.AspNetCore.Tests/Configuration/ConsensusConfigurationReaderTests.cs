@@ -112,7 +112,7 @@ public sealed class ConsensusConfigurationReaderTests
     [InlineData("admin_api:enable_auth", "true", "set admin_api.api_key")]
     [InlineData("discovery:type", "consul", "in the list 'peers' only")]
     [InlineData("storage:type", "postgres", "not built yet")]
-    [InlineData("transport:type", "tcp", "not built yet")]
+    [InlineData("transport:type", "udp", "use grpc or tcp")]
     public void Keys_of_missing_security_or_infrastructure_features_are_refused(string key, string value, string sentence) =>
         Configured.From(Values(($"consensus:{key}", value))).RefusedWith(sentence);
 

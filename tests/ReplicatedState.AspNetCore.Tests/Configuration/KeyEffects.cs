@@ -68,7 +68,7 @@ internal static class KeyEffects
         new("storage.low_space_percent", "9", e => e.Node.Storage.LowSpacePercent, 9),
         new("storage.reserve", "1MiB", e => e.Node.Storage.ReserveBytes, 1L << 20),
 
-        KeyEffect.Refused("transport.type", "tcp", "not built yet"),
+        new("transport.type", "TCP", e => e.Transport.AnnouncesTcp, true),
         new(
             "transport.max_message_size",
             "8MiB",

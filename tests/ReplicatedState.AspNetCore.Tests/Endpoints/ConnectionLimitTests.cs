@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Connections;
 using ReplicatedState.AspNetCore.Endpoints;
-using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 

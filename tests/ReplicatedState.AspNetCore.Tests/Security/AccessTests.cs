@@ -11,8 +11,12 @@ using Microsoft.IdentityModel.Tokens;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
-public sealed class AccessTests
+public abstract class AccessTests(string transport) : SecureClusterTest(transport)
 {
+    public sealed class OverGrpc() : AccessTests("grpc");
+
+    public sealed class OverTcp() : AccessTests("tcp");
+
     private const string AdminKey = "the-key-of-the-administrator";
     private const string ViewerKey = "the-key-of-the-dashboard";
     private const string OperatorKey = "the-key-of-the-billing";
@@ -20,7 +24,7 @@ public sealed class AccessTests
     [Fact]
     public async Task Callers_are_recognised_by_their_key_on_every_node()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(3, Protect);
+        await using SecureCluster cluster = await StartAsync(3, Protect);
         for (int node = 0; node < 3; node++)
         {
             Assert.Equal("billing: hello", await cluster.WriteAsync(node, static client => client.ApiKey = OperatorKey));
@@ -38,7 +42,7 @@ public sealed class AccessTests
     [InlineData("X-API-Key", ViewerKey, HttpStatusCode.Forbidden, "'dashboard' has the role viewer; this needs operator.")]
     public async Task A_command_over_HTTP_is_refused_with_the_reason(string header, string value, HttpStatusCode expected, string reason)
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, Protect);
+        await using SecureCluster cluster = await StartAsync(1, Protect);
         (HttpStatusCode status, string body) = await PostAsync(cluster, 0, "apply", header, value);
         Assert.Equal(expected, status);
         Assert.Contains(reason, body, StringComparison.Ordinal);
@@ -50,9 +54,9 @@ public sealed class AccessTests
     }
 
     [Fact]
-    public async Task A_client_over_gRPC_is_refused_without_a_key_and_with_too_low_a_role()
+    public async Task A_client_is_refused_without_a_key_and_with_too_low_a_role()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, Protect);
+        await using SecureCluster cluster = await StartAsync(1, Protect);
         await Assert.ThrowsAsync<UnauthenticatedException>(() => cluster.WriteAsync(0, static _ => { }));
         AccessDeniedException denied =
             await Assert.ThrowsAsync<AccessDeniedException>(() => cluster.WriteAsync(0, static client => client.ApiKey = ViewerKey));
@@ -68,7 +72,7 @@ public sealed class AccessTests
     public async Task Without_authentication_only_programs_on_the_same_computer_change_the_cluster(
         string header, string value, string reason)
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, static (_, _) => { });
+        await using SecureCluster cluster = await StartAsync(1, static (_, _) => { });
         await cluster.WriteAsync(0, static _ => { });
         (HttpStatusCode status, string body) = await PostAsync(cluster, 0, "snapshot", header, value);
         Assert.Equal(HttpStatusCode.Forbidden, status);
@@ -81,7 +85,7 @@ public sealed class AccessTests
     [Fact]
     public async Task Introducing_TLS_does_not_suspend_the_authentication_of_callers()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, static (name, consensus) =>
+        await using SecureCluster cluster = await StartAsync(1, static (name, consensus) =>
         {
             Protect(name, consensus);
             (consensus.Security.ClusterToken, consensus.Security.Rollout) = ("a token of all the nodes", true);
@@ -95,7 +99,7 @@ public sealed class AccessTests
         using var key = RSA.Create(2048);
         string file = Path.GetTempFileName();
         await File.WriteAllTextAsync(file, key.ExportSubjectPublicKeyInfoPem());
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, (name, consensus) =>
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
         {
             Protect(name, consensus);
             (consensus.AdminApi.JwtKeyFile, consensus.AdminApi.JwtAudience) = (file, "ledger");
@@ -121,7 +125,7 @@ public sealed class AccessTests
         using var foreign = RSA.Create(2048);
         string authority = $"http://127.0.0.1:{Integration.Nodes.Ports.Take()}";
         await using WebApplication issuer = await IssuerAsync(authority, key);
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, (name, consensus) =>
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
         {
             Protect(name, consensus);
             (consensus.AdminApi.JwtAuthority, consensus.AdminApi.JwtAudience) = (authority, "ledger");
@@ -142,7 +146,7 @@ public sealed class AccessTests
     [Fact]
     public async Task Nodes_with_different_tokens_refuse_each_other()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(
+        await using SecureCluster cluster = await StartAsync(
             2,
             static (name, consensus) => consensus.Security.ClusterToken = $"the token that only {name} knows",
             formsCluster: false);

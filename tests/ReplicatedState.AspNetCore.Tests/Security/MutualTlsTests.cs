@@ -5,17 +5,21 @@ using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
-public sealed class MutualTlsTests : IDisposable
+public abstract class MutualTlsTests : SecureClusterTest, IDisposable
 {
+    public sealed class OverGrpc() : MutualTlsTests("grpc");
+
+    public sealed class OverTcp() : MutualTlsTests("tcp");
+
     private readonly TestAuthority _authority = new();
     private TestAuthority _issuer;
 
-    public MutualTlsTests() => _issuer = _authority;
+    protected MutualTlsTests(string transport) : base(transport) => _issuer = _authority;
 
     [Fact]
     public async Task Nodes_with_certificates_form_a_cluster_that_clients_with_certificates_can_use()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(3, Protect);
+        await using SecureCluster cluster = await StartAsync(3, Protect);
         string billing = _authority.Issue("billing.pem", ["billing"]);
         Assert.Equal("billing: hello", await cluster.WriteAsync(0, client => Present(client, billing)));
         Assert.Equal("billing: hello", await cluster.WriteAsync(cluster.Follower, client => Present(client, billing)));
@@ -24,7 +28,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task A_node_whose_certificate_names_another_node_is_refused_by_name()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(
+        await using SecureCluster cluster = await StartAsync(
             3,
             (name, consensus) =>
             {
@@ -47,7 +51,7 @@ public sealed class MutualTlsTests : IDisposable
     [InlineData("plain", "Node 'n1' accepts only connections with TLS: set security.enable_tls.")]
     public async Task A_client_without_a_valid_certificate_is_told_why_it_is_refused(string mistake, string reason)
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, Protect);
+        await using SecureCluster cluster = await StartAsync(1, Protect);
         using var foreign = new TestAuthority("Foreign authority");
         UnauthenticatedException refusal = await Assert.ThrowsAsync<UnauthenticatedException>(() => cluster.WriteAsync(0, client =>
         {
@@ -69,7 +73,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task A_client_refuses_a_node_of_an_unknown_authority()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, Protect);
+        await using SecureCluster cluster = await StartAsync(1, Protect);
         using var foreign = new TestAuthority("Foreign authority");
         ClusterUnreachableException error = await Assert.ThrowsAsync<ClusterUnreachableException>(() => cluster.WriteAsync(
             0, client => (client.CertFile, client.CaFile) = (_authority.Issue("billing.pem", ["billing"]), foreign.CaFile)));
@@ -80,7 +84,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task Certificates_are_replaced_while_the_cluster_runs()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(3, Protect);
+        await using SecureCluster cluster = await StartAsync(3, Protect);
         using var next = new TestAuthority("Next authority");
         File.AppendAllText(_authority.CaFile, File.ReadAllText(next.CaFile));
         await Task.Delay(TimeSpan.FromSeconds(1.1)); // the nodes look at their files once a second
@@ -101,7 +105,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task Connections_are_renewed_at_their_maximum_age_without_a_failed_call()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(3, (name, consensus) =>
+        await using SecureCluster cluster = await StartAsync(3, (name, consensus) =>
         {
             Protect(name, consensus);
             consensus.Security.ConnectionMaxAge = TimeSpan.FromSeconds(1);
@@ -126,7 +130,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task The_HTTP_endpoint_uses_the_same_certificate()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(1, Protect);
+        await using SecureCluster cluster = await StartAsync(1, Protect);
         using var authority = X509CertificateLoader.LoadCertificateFromFile(_authority.CaFile);
         using var handler = new SocketsHttpHandler
         {
@@ -150,7 +154,7 @@ public sealed class MutualTlsTests : IDisposable
     [Fact]
     public async Task A_running_cluster_gets_certificates_node_by_node()
     {
-        await using SecureCluster cluster = await SecureCluster.StartAsync(3, static (_, _) => { });
+        await using SecureCluster cluster = await StartAsync(3, static (_, _) => { });
         string billing = _authority.Issue("billing.pem", ["billing"]);
         foreach (Action<string, ConsensusOptions> step in (Action<string, ConsensusOptions>[])[Introduce, Protect])
         {
@@ -174,7 +178,11 @@ public sealed class MutualTlsTests : IDisposable
         }
     }
 
-    public void Dispose() => _authority.Dispose();
+    public void Dispose()
+    {
+        _authority.Dispose();
+        GC.SuppressFinalize(this);
+    }
 
     private void Protect(string name, ConsensusOptions consensus)
     {

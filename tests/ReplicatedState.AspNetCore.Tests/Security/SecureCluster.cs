@@ -18,6 +18,7 @@ internal sealed class SecureCluster : IAsyncDisposable
     private readonly int[] _httpPorts;
     private readonly WebApplication?[] _nodes;
     private SiteSettings? _site;
+    private string _transport = "";
 
     private SecureCluster(int nodes)
     {
@@ -34,9 +35,9 @@ internal sealed class SecureCluster : IAsyncDisposable
 
     /// <summary>Starts nodes, and waits until they have a leader if they are expected to find one.</summary>
     public static async Task<SecureCluster> StartAsync(
-        int nodes, Action<string, ConsensusOptions> configure, bool formsCluster = true, SiteSettings? site = null)
+        int nodes, Action<string, ConsensusOptions> configure, bool formsCluster = true, SiteSettings? site = null, string transport = "grpc")
     {
-        var cluster = new SecureCluster(nodes) { _site = site };
+        var cluster = new SecureCluster(nodes) { _site = site, _transport = transport };
         for (int i = 0; i < nodes; i++)
             await cluster.StartAsync(i, configure);
         if (formsCluster)
@@ -60,6 +61,7 @@ internal sealed class SecureCluster : IAsyncDisposable
         builder.AddReplicatedState(consensus =>
         {
             consensus.NodeId = _names[node];
+            consensus.Transport.Type = _transport;
             consensus.HttpPort = _httpPorts[node];
             consensus.BindPort = _peerPorts[node];
             consensus.Storage.Path = Path.Combine(_directory, _names[node]);

@@ -6,9 +6,9 @@ using ReplicatedState.AspNetCore;
 using ReplicatedState.Benchmarks;
 using ReplicatedState.Runtime.Node;
 
-if (args.Length != 5)
+if (args.Length < 5 || args[5..] is not ([] or ["--transport", "tcp" or "grpc"]))
 {
-    Console.Error.WriteLine("usage: KvNode <index> <raft base port> <kv base port> <nodes> <data dir>");
+    Console.Error.WriteLine("usage: KvNode <index> <raft base port> <kv base port> <nodes> <data dir> [--transport tcp|grpc]");
     return 2;
 }
 
@@ -24,6 +24,7 @@ nodeBuilder.AddReplicatedState(consensus =>
 {
     consensus.NodeId = $"n{index}";
     consensus.BindAddr = "127.0.0.1";
+    consensus.Transport.Type = args.Length > 5 ? args[6] : consensus.Transport.Type;
     consensus.HttpPort = 0;
     consensus.Storage.Path = args[4];
 }).AddStateMachine<KeyValues>();

@@ -16,6 +16,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     private readonly string _peers;
     private Process? _process;
     private StreamWriter? _log;
+    private int _starts;
     private bool _endWanted;
 
     /// <param name="name">The node's name.</param>
@@ -87,6 +88,8 @@ internal sealed class NodeProcess : IAsyncDisposable
             "node", Name, "--data", _dataDirectory, "--peers", _peers, "--port", $"{_port}", "--http-port", $"{HttpPort}"
         ])
             start.ArgumentList.Add(argument);
+        // Unless the variable is set, neighbours differ in their transport, and each restart changes it.
+        start.Environment.TryAdd("CONSENSUS_TRANSPORT_TYPE", (Name[^1] + _starts++) % 2 == 0 ? "grpc" : "tcp");
         Clock?.Govern(start);
         var process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => Log(line.Data);

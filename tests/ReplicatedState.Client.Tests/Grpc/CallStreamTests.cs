@@ -1,5 +1,5 @@
 using Grpc.Core;
-using ReplicatedState.Client.Grpc;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Tests.Grpc;
@@ -11,7 +11,7 @@ public sealed class CallStreamTests
     public async Task A_write_error_of_the_HTTP_2_connection_ends_the_stream()
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
-        await stream.OpenAsync(new BreakingInvoker(), new ClientSecurityOptions(), CancellationToken.None);
+        stream.Attach(new BreakingStream());
         Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
         Assert.Equal(Delivery.Lost, (await reply).Delivery);
@@ -22,7 +22,7 @@ public sealed class CallStreamTests
     public async Task Calls_queued_after_the_last_sent_message_are_reported_as_not_sent()
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
-        await stream.OpenAsync(new BreakingInvoker(), new ClientSecurityOptions(), CancellationToken.None);
+        stream.Attach(new BreakingStream());
         var large = new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[ClientProtocol.BatchSizeTarget] };
         Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> first));
         Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> second));
@@ -34,40 +34,23 @@ public sealed class CallStreamTests
     }
 
     /// <summary>Accepts a stream, fails the first write and then ends the responses.</summary>
-    private sealed class BreakingInvoker : CallInvoker, IClientStreamWriter<WireMessage>, IAsyncStreamReader<WireMessage>
+    private sealed class BreakingStream : IDialledStream
     {
         private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public WriteOptions? WriteOptions { get; set; }
+        public string Transport => "broken";
 
-        public WireMessage Current => throw new InvalidOperationException("Nothing was received.");
+        public Metadata Headers => Metadata.Empty;
 
-        public Task WriteAsync(WireMessage message) => throw new HttpRequestException("The request was aborted.");
+        public IReadOnlyList<string>? CertificateNames => null;
+
+        public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation) =>
+            throw new HttpRequestException("The request was aborted.");
 
         public Task CompleteAsync() => Task.CompletedTask;
 
-        public Task<bool> MoveNext(CancellationToken cancellationToken) => _ended.Task;
+        public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) => new(_ended.Task);
 
-        public override AsyncDuplexStreamingCall<TRequest, TResponse> AsyncDuplexStreamingCall<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, string? host, CallOptions options) =>
-            new(
-                (IClientStreamWriter<TRequest>)(object)this,
-                (IAsyncStreamReader<TResponse>)(object)this,
-                Task.FromResult(Metadata.Empty),
-                () => Status.DefaultSuccess,
-                () => Metadata.Empty,
-                () => _ended.TrySetException(new RpcException(new Status(StatusCode.Cancelled, "cancelled"))));
-
-        public override TResponse BlockingUnaryCall<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw new NotSupportedException();
-
-        public override AsyncUnaryCall<TResponse> AsyncUnaryCall<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw new NotSupportedException();
-
-        public override AsyncServerStreamingCall<TResponse> AsyncServerStreamingCall<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, string? host, CallOptions options, TRequest request) => throw new NotSupportedException();
-
-        public override AsyncClientStreamingCall<TRequest, TResponse> AsyncClientStreamingCall<TRequest, TResponse>(
-            Method<TRequest, TResponse> method, string? host, CallOptions options) => throw new NotSupportedException();
+        public void Dispose() => _ended.TrySetException(new RpcException(new Status(StatusCode.Cancelled, "cancelled")));
     }
 }

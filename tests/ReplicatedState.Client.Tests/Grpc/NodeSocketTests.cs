@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using ReplicatedState.Client.Grpc;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.Client.Tests.Grpc;
 

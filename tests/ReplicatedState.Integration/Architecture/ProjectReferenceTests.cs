@@ -13,7 +13,8 @@ public sealed class ProjectReferenceTests
         ["ReplicatedState.Runtime"] = ["ReplicatedState.Abstractions", "ReplicatedState.Consensus"],
         ["ReplicatedState.Client"] = ["ReplicatedState.Abstractions"],
         ["ReplicatedState.Storage.ZoneTree"] = ["ReplicatedState.Runtime", "ReplicatedState.Consensus", "ReplicatedState.Abstractions"],
-        ["ReplicatedState.Transport.Grpc"] =
+        ["ReplicatedState.Transport.Grpc"] = ["ReplicatedState.Transport", "ReplicatedState.Runtime", "ReplicatedState.Client"],
+        ["ReplicatedState.Transport"] =
             ["ReplicatedState.Runtime", "ReplicatedState.Client", "ReplicatedState.Consensus", "ReplicatedState.Abstractions"],
         ["ReplicatedState.Testing"] =
             ["ReplicatedState.Runtime", "ReplicatedState.Client", "ReplicatedState.Consensus", "ReplicatedState.Abstractions"],

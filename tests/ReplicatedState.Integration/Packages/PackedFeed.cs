@@ -10,6 +10,7 @@ public sealed class PackedFeed : IAsyncLifetime
     private static readonly string[] Packages =
     [
         "src/ReplicatedState.Abstractions", "src/ReplicatedState.Consensus", "src/ReplicatedState.Runtime", "src/ReplicatedState.Client",
+        "src/ReplicatedState.Transport",
         "src/ReplicatedState.Storage.ZoneTree", "src/ReplicatedState.Transport.Grpc", "src/ReplicatedState.AspNetCore",
         "src/ReplicatedState", "src/ReplicatedState.OpenApi", "src/ReplicatedState.Testing", "templates/ReplicatedState.Templates",
     ];

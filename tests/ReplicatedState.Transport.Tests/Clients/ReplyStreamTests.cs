@@ -1,7 +1,8 @@
 using Grpc.Core;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
-using ReplicatedState.Transport.Grpc.Clients;
+using ReplicatedState.Transport.Clients;
+using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
 
@@ -23,7 +24,7 @@ public sealed class ReplyStreamTests
         }
 
         Assert.Equal(Admission.CloseStream, replies.Admit());
-        Assert.Equal(1, network.Writes);
+        await Wait.UntilAsync(() => network.Writes == 1, "a write has begun");
 
         replies.End();
         network.Release();
@@ -41,6 +42,7 @@ public sealed class ReplyStreamTests
         {
             replies.Admit();
             replies.Write(id, new NodeReply());
+            await Wait.UntilAsync(() => network.Writes == 1, "the first write has begun");
         }
 
         replies.EndWhenAnswered();
@@ -71,7 +73,7 @@ public sealed class ReplyStreamTests
         }
     }
 
-    private sealed class StuckWriter : IServerStreamWriter<WireMessage>
+    private sealed class StuckWriter : IMessageStream
     {
         private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -79,16 +81,16 @@ public sealed class ReplyStreamTests
 
         public int Writes => Items.Count;
 
-        public WriteOptions? WriteOptions { get; set; }
+        public Metadata Headers => Metadata.Empty;
 
         public void Release() => _release.SetResult();
 
-        public Task WriteAsync(WireMessage message, CancellationToken cancellationToken) => WriteAsync(message);
+        public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) => throw new NotSupportedException();
 
-        public Task WriteAsync(WireMessage message)
+        public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation)
         {
-            Items.Add(message.Items);
-            return _release.Task;
+            Items.Add(((WireMessage)message).Items);
+            return new ValueTask(_release.Task);
         }
     }
 }

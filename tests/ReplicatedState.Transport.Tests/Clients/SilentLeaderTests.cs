@@ -6,17 +6,21 @@ using ReplicatedState.Transport.Tests.Hosts;
 namespace ReplicatedState.Transport.Tests.Clients;
 
 /// <summary>A node that accepts calls and answers pings, but never replies.</summary>
-public sealed class SilentLeaderTests
+public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
 {
+    public sealed class OverGrpc() : SilentLeaderTests(isTcp: false);
+
+    public sealed class OverTcp() : SilentLeaderTests(isTcp: true);
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Calls_to_an_unresponsive_node_move_to_the_leader_that_other_nodes_name(bool isLeaderAsked)
     {
         var silent = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
-        await using NodeHost first = await NodeHost.StartAsync(silent);
-        await using NodeHost leader = await NodeHost.StartAsync(ScriptedNode.Echo());
-        await using NodeHost follower = await NodeHost.StartAsync(NamingLeader(leader.Address));
+        await using NodeHost first = await StartAsync(silent);
+        await using NodeHost leader = await StartAsync(ScriptedNode.Echo());
+        await using NodeHost follower = await StartAsync(NamingLeader(leader.Address));
         await using ReplicatedStateClient client = ClientOf(first.Address, isLeaderAsked ? leader.Address : follower.Address);
 
         using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of("x"), default, default);
@@ -29,9 +33,9 @@ public sealed class SilentLeaderTests
     public async Task A_busy_leader_is_waited_for()
     {
         var busy = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
-        await using NodeHost leader = await NodeHost.StartAsync(busy);
+        await using NodeHost leader = await StartAsync(busy);
         ScriptedNode other = NamingLeader(leader.Address);
-        await using NodeHost follower = await NodeHost.StartAsync(other);
+        await using NodeHost follower = await StartAsync(other);
         await using ReplicatedStateClient client = ClientOf(leader.Address, follower.Address);
 
         Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), default, default).AsTask();

@@ -11,13 +11,17 @@ using Status = ReplicatedState.Protocol.Client.V1.Status;
 namespace ReplicatedState.Transport.Tests.Clients;
 
 /// <summary>The pipelined stream, from the client through a real server to the node and back.</summary>
-public sealed class StreamTests
+public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
 {
+    public sealed class OverGrpc() : StreamTests(isTcp: false);
+
+    public sealed class OverTcp() : StreamTests(isTcp: true);
+
     [Fact]
     public async Task Commands_and_queries_get_their_replies()
     {
         ScriptedNode node = ScriptedNode.Echo();
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host);
         IStateMachineChannel bank = client.Machine();
 
@@ -42,7 +46,7 @@ public sealed class StreamTests
             ReadConsistency.Session, ReadConsistency.AtLeast(new SessionToken(2, 1, ulong.MaxValue)), ReadConsistency.Local,
         ];
         ScriptedNode node = ScriptedNode.Echo();
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host);
 
         foreach (ReadConsistency consistency in asked)
@@ -54,7 +58,7 @@ public sealed class StreamTests
     [Fact]
     public async Task A_reply_contains_the_index_for_the_session_token()
     {
-        await using NodeHost host = await NodeHost.StartAsync(new ScriptedNode((_, request) =>
+        await using NodeHost host = await StartAsync(new ScriptedNode((_, request) =>
         {
             request.Payload.Release();
             request.Complete(new NodeReply { Index = 70_000, Group = 3, Epoch = 2 });
@@ -69,7 +73,7 @@ public sealed class StreamTests
     [Fact]
     public async Task Thousands_of_calls_of_all_sizes_share_one_stream_and_each_gets_its_own_reply()
     {
-        await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo());
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo());
         await using ReplicatedStateClient client = ClientOf(host);
         IStateMachineChannel bank = client.Machine();
         int[] sizes = [0, 10, 300, 5000, 70_000];
@@ -94,7 +98,7 @@ public sealed class StreamTests
             else
                 ScriptedNode.Answer(request, index: 1);
         });
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host);
         IStateMachineChannel bank = client.Machine();
 
@@ -120,7 +124,7 @@ public sealed class StreamTests
             else
                 node.Kept.Enqueue(request);
         });
-        NodeHost host = await NodeHost.StartAsync(silent);
+        NodeHost host = await StartAsync(silent);
         int port = host.Port;
         await using ReplicatedStateClient client = ClientOf(host);
         Task<ReplyBuffer> call = client.Machine().CommandAsync(Call.Of("x"), default).AsTask();
@@ -128,7 +132,7 @@ public sealed class StreamTests
 
         await host.DisposeAsync();
         ScriptedNode answering = ScriptedNode.Echo();
-        await using NodeHost again = await NodeHost.StartAsync(answering, port: port);
+        await using NodeHost again = await StartAsync(answering, port: port);
 
         using ReplyBuffer reply = await call;
         Assert.Equal("x", Encoding.UTF8.GetString(reply.Bytes.Span));
@@ -142,8 +146,8 @@ public sealed class StreamTests
     [Fact]
     public async Task A_leader_hint_leads_to_another_node()
     {
-        await using NodeHost leader = await NodeHost.StartAsync(ScriptedNode.Echo());
-        await using NodeHost follower = await NodeHost.StartAsync(new ScriptedNode((_, request) =>
+        await using NodeHost leader = await StartAsync(ScriptedNode.Echo());
+        await using NodeHost follower = await StartAsync(new ScriptedNode((_, request) =>
         {
             request.Payload.Release();
             request.Complete(new NodeReply { Status = ReplyStatus.NotLeader, LeaderName = "n1", LeaderAddress = leader.Address });
@@ -157,7 +161,7 @@ public sealed class StreamTests
     [Fact]
     public async Task A_rejection_comes_back_typed_with_its_code_and_message()
     {
-        await using NodeHost host = await NodeHost.StartAsync(new ScriptedNode((_, request) =>
+        await using NodeHost host = await StartAsync(new ScriptedNode((_, request) =>
         {
             request.Payload.Release();
             request.Complete(request.Kind == RequestKind.OpenSession
@@ -181,7 +185,7 @@ public sealed class StreamTests
             else
                 ScriptedNode.Answer(request, body: request.Payload.Span.ToArray());
         });
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host);
         using var cancel = new CancellationTokenSource();
 
@@ -201,7 +205,7 @@ public sealed class StreamTests
     [Fact]
     public async Task A_result_that_is_too_large_to_send_fails_differently_for_commands_and_queries()
     {
-        await using NodeHost host = await NodeHost.StartAsync(
+        await using NodeHost host = await StartAsync(
             new ScriptedNode((_, request) =>
                 ScriptedNode.Answer(request, body: request.Kind == RequestKind.OpenSession ? [] : new byte[200_000], index: 1)),
             options => options.MaxMessageSize = 100_000);
@@ -222,7 +226,7 @@ public sealed class StreamTests
             else
                 ScriptedNode.Answer(request, body: new byte[200_000]);
         });
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host, messageSizeMax: 100_000);
         Task<ReplyBuffer> beside = client.Machine().QueryAsync(Call.Of("beside"), ReadConsistency.Local, default).AsTask();
 
@@ -242,7 +246,7 @@ public sealed class StreamTests
     public async Task A_call_that_is_too_large_for_the_node_fails_without_affecting_the_others()
     {
         var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
-        await using NodeHost host = await NodeHost.StartAsync(node, options => options.MaxMessageSize = 100_000);
+        await using NodeHost host = await StartAsync(node, options => options.MaxMessageSize = 100_000);
         await using ReplicatedStateClient client = ClientOf(host, messageSizeMax: 1_000_000);
         Task<ReplyBuffer> beside = client.Machine().QueryAsync(Call.Of("beside"), ReadConsistency.Local, default).AsTask();
 
@@ -253,6 +257,7 @@ public sealed class StreamTests
             Assert.Contains("100000", refusal.Message, StringComparison.Ordinal);
         }
 
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the small call arrived");
         ScriptedNode.Answer(node.Kept.Single(), body: "done"u8.ToArray());
         using ReplyBuffer reply = await beside;
         Assert.Equal("done", Encoding.UTF8.GetString(reply.Bytes.Span));
@@ -262,7 +267,7 @@ public sealed class StreamTests
     public async Task Calls_beyond_the_streams_limit_are_refused_as_overloaded_until_some_are_answered()
     {
         var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
-        await using NodeHost host = await NodeHost.StartAsync(node, options => options.CallsPerStreamMax = 10);
+        await using NodeHost host = await StartAsync(node, options => options.CallsPerStreamMax = 10);
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
         using AsyncDuplexStreamingCall<RequestBatch, ReplyBatch> call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
             WireCompatibilityTests.Method<RequestBatch, ReplyBatch>(MethodType.DuplexStreaming, "Call"), null, default);
@@ -285,7 +290,7 @@ public sealed class StreamTests
     public async Task Unknown_kinds_and_consistencies_fail_only_their_own_calls()
     {
         ScriptedNode node = ScriptedNode.Echo();
-        await using NodeHost host = await NodeHost.StartAsync(node);
+        await using NodeHost host = await StartAsync(node);
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
         using AsyncDuplexStreamingCall<RequestBatch, ReplyBatch> call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
             WireCompatibilityTests.Method<RequestBatch, ReplyBatch>(MethodType.DuplexStreaming, "Call"), null, default);
@@ -314,7 +319,7 @@ public sealed class StreamTests
     [Fact]
     public async Task Random_bytes_end_only_their_own_stream_with_a_status()
     {
-        await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo());
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo());
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
         var raw = new Method<byte[], byte[]>(
             MethodType.DuplexStreaming, "replicatedstate.client.v1.StateMachines", "Call",

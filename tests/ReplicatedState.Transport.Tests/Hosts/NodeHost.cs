@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport.Grpc;
+using ReplicatedState.Transport.Tcp;
 
 namespace ReplicatedState.Transport.Tests.Hosts;
 
@@ -36,13 +37,27 @@ internal sealed class NodeHost : IAsyncDisposable
         Action<GrpcTransportOptions>? configure = null,
         int port = 0,
         int? localPort = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null,
+        bool isTcp = false,
+        Action<ListenOptions>? listen = null)
     {
         var log = new ListLogger();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(log).SetMinimumLevel(LogLevel.Debug);
-        builder.WebHost
-            .ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => listen.Protocols = HttpProtocols.Http2));
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, endpoint =>
+        {
+            endpoint.Protocols = HttpProtocols.Http2;
+            listen?.Invoke(endpoint);
+            IServiceProvider services = kestrel.ApplicationServices;
+            if (isTcp)
+                endpoint.Use(new TcpServer(
+                    services.GetRequiredService<GrpcTransport>().Shared,
+                    services.GetRequiredService<IRequestSink>(),
+                    services.GetRequiredService<IClock>(),
+                    guard: null,
+                    log.CreateLogger("tcp")).Before);
+        }));
+        builder.Services.Configure<GrpcTransportOptions>(options => options.AnnouncesTcp = isTcp);
         builder.Services.AddReplicatedStateGrpcTransport(configure);
         builder.Services.AddSingleton<IClock, SystemClock>();
         builder.Services.AddSingleton(sink ?? new ScriptedNode((_, _) => { }));
@@ -55,6 +70,9 @@ internal sealed class NodeHost : IAsyncDisposable
         host.Port = new Uri(url).Port;
         return host;
     }
+
+    public Task LoggedAsync(string text, int times = 1) =>
+        Wait.UntilAsync(() => Log.Lines.Count(line => line.Text.Contains(text, StringComparison.Ordinal)) >= times, $"'{text}' is logged");
 
     public async ValueTask DisposeAsync()
     {

@@ -22,14 +22,15 @@ internal sealed class PeerPair : IAsyncDisposable
 
     public IPeerLink Link { get; }
 
-    public static async Task<PeerPair> ConnectAsync(Action<GrpcTransportOptions>? configure = null)
+    public static async Task<PeerPair> ConnectAsync(Action<GrpcTransportOptions>? configure = null, bool isTcp = false)
     {
         var receiver = new RecordingReceiver();
-        NodeHost host = await NodeHost.StartAsync(configure: configure);
+        NodeHost host = await NodeHost.StartAsync(configure: configure, isTcp: isTcp);
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
         IPeerLink link = host.Transport.Connect(host.Address, dialler);
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
+        await host.LoggedAsync(isTcp ? "is up (TCP)" : "is up (gRPC)", times: 3);
         return new PeerPair(host, receiver, dialler, link);
     }
 

@@ -4,7 +4,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using ReplicatedState.Protocol.Peer.V1;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Transport.Grpc.Peers;
+using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Peers;

@@ -5,15 +5,19 @@ using ReplicatedState.Transport.Tests.Hosts;
 namespace ReplicatedState.Transport.Tests.Peers;
 
 /// <summary>Guarantees of a connected lane.</summary>
-public sealed class LaneTests
+public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
 {
+    public sealed class OverGrpc() : LaneTests(isTcp: false);
+
+    public sealed class OverTcp() : LaneTests(isTcp: true);
+
     [Theory]
     [InlineData(Lane.Control)]
     [InlineData(Lane.Bulk)]
     [InlineData(Lane.Snapshot)]
     public async Task Frames_of_all_sizes_arrive_in_order_and_intact_on_every_lane(Lane lane)
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync();
+        await using PeerPair pair = await ConnectAsync();
 
         int[] sizes = [0, 1, 127, 128, 5000, 16384, 70_000, 256 * 1024, 1_000_000, 4 * 1024 * 1024, 3];
         for (int i = 0; i < sizes.Length; i++)
@@ -29,7 +33,7 @@ public sealed class LaneTests
     {
         const int Threads = 4;
         const int Each = 5000;
-        await using PeerPair pair = await PeerPair.ConnectAsync();
+        await using PeerPair pair = await ConnectAsync();
 
         Thread[] senders = [.. Enumerable.Range(0, Threads).Select(thread => new Thread(() =>
         {
@@ -53,9 +57,9 @@ public sealed class LaneTests
     {
         int[] sizes = [20_000, 65_535, 65_536, 65_537, 20_000, 131_072, 5_000_000, 1, 60_000, 60_000, 60_000, 100_000];
         var receiver = new RecordingReceiver();
-        await using NodeHost small = await NodeHost.StartAsync(configure: options => options.MaxMessageSize = 64 * 1024);
+        await using NodeHost small = await StartAsync(configure: options => options.MaxMessageSize = 64 * 1024);
         small.Transport.Start(receiver);
-        await using NodeHost large = await NodeHost.StartAsync(configure: options => options.EnableCompression = isCompressed);
+        await using NodeHost large = await StartAsync(configure: options => options.EnableCompression = isCompressed);
         var dialler = new RecordingDialler();
         using IPeerLink link = large.Transport.Connect(small.Address, dialler);
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
@@ -72,7 +76,7 @@ public sealed class LaneTests
     public async Task A_frame_larger_than_the_queue_is_sent_when_the_queue_is_empty()
     {
         await using PeerPair pair =
-            await PeerPair.ConnectAsync(options => (options.MaxMessageSize, options.LaneQueueBytesMax) = (100_000, 100_000));
+            await ConnectAsync(options => (options.MaxMessageSize, options.LaneQueueBytesMax) = (100_000, 100_000));
 
         Assert.True(pair.Link.TrySend(Lane.Bulk, Frame.Of(Frame.Content(1, 300_000))));
 
@@ -84,7 +88,7 @@ public sealed class LaneTests
     public async Task Frames_sent_together_never_exceed_the_peers_message_limit()
     {
         const int Frames = 200;
-        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.MaxMessageSize = 64 * 1024);
+        await using PeerPair pair = await ConnectAsync(options => options.MaxMessageSize = 64 * 1024);
 
         for (int i = 0; i < Frames; i++)
             Assert.True(pair.Link.TrySend(Lane.Bulk, Frame.Of(Frame.Content(i, 20_000))));
@@ -96,7 +100,7 @@ public sealed class LaneTests
     [Fact]
     public async Task A_receiver_that_does_not_read_neither_blocks_the_sender_nor_uses_unbounded_memory()
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync(options =>
+        await using PeerPair pair = await ConnectAsync(options =>
         {
             options.MaxMessageSize = 1024 * 1024;
             options.LaneQueueBytesMax = 4 * 1024 * 1024;
@@ -125,7 +129,7 @@ public sealed class LaneTests
     [Fact]
     public async Task A_malformed_frame_closes_its_stream_with_a_message_and_the_lane_reconnects()
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync();
+        await using PeerPair pair = await ConnectAsync();
         pair.Receiver.OnFrame = frame =>
         {
             if (frame.FirstSpan[0] == 66)
@@ -147,7 +151,7 @@ public sealed class LaneTests
     public async Task Frames_can_be_sent_from_the_callback_of_a_new_connection()
     {
         var receiver = new RecordingReceiver();
-        await using NodeHost host = await NodeHost.StartAsync();
+        await using NodeHost host = await StartAsync();
         host.Transport.Start(receiver);
         IPeerLink? link = null;
         var dialler = new RecordingDialler();
@@ -171,7 +175,7 @@ public sealed class LaneTests
     public async Task An_unexpected_error_of_the_node_does_not_close_a_lane_for_good()
     {
         await using NodeHost host =
-            await NodeHost.StartAsync(configure: static options => options.ReconnectDelayMax = options.ReconnectDelay);
+            await StartAsync(configure: static options => options.ReconnectDelayMax = options.ReconnectDelay);
         host.Transport.Start(new RecordingReceiver());
         int errors = 0;
         var dialler = new RecordingDialler

@@ -6,8 +6,12 @@ using ReplicatedState.Transport.Tests.Hosts;
 namespace ReplicatedState.Transport.Tests.Peers;
 
 /// <summary>Peers that stop, restart or refuse the connection.</summary>
-public sealed class ReconnectTests
+public abstract class ReconnectTests(bool isTcp) : EveryTransport(isTcp)
 {
+    public sealed class OverGrpc() : ReconnectTests(isTcp: false);
+
+    public sealed class OverTcp() : ReconnectTests(isTcp: true);
+
     private static readonly Action<GrpcTransportOptions> Fast = options =>
     {
         options.ReconnectDelay = TimeSpan.FromMilliseconds(20);
@@ -17,9 +21,9 @@ public sealed class ReconnectTests
     [Fact]
     public async Task All_lanes_reconnect_after_a_restart_of_the_peer()
     {
-        await using NodeHost dialling = await NodeHost.StartAsync(configure: Fast);
+        await using NodeHost dialling = await StartAsync(configure: Fast);
         var before = new RecordingReceiver();
-        NodeHost peer = await NodeHost.StartAsync();
+        NodeHost peer = await StartAsync();
         peer.Transport.Start(before);
         var dialler = new RecordingDialler();
         using IPeerLink link = dialling.Transport.Connect(peer.Address, dialler);
@@ -32,7 +36,7 @@ public sealed class ReconnectTests
         Assert.All(before.Streams, stream => Assert.True(stream.IsClosed));
 
         var after = new RecordingReceiver();
-        await using NodeHost again = await NodeHost.StartAsync(port: port);
+        await using NodeHost again = await StartAsync(port: port);
         again.Transport.Start(after);
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up again");
         Assert.True(link.TrySend(Lane.Control, Frame.Of([2])));
@@ -44,8 +48,8 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_peer_that_starts_late_is_connected()
     {
-        await using NodeHost dialling = await NodeHost.StartAsync(configure: Fast);
-        NodeHost placeholder = await NodeHost.StartAsync();
+        await using NodeHost dialling = await StartAsync(configure: Fast);
+        NodeHost placeholder = await StartAsync();
         int port = placeholder.Port;
         await placeholder.DisposeAsync();
         var dialler = new RecordingDialler();
@@ -54,7 +58,7 @@ public sealed class ReconnectTests
             () => dialling.Log.Lines.Any(line => line.Text.Contains("can't be opened", StringComparison.Ordinal)), "dialling failed");
         Assert.False(link.TrySend(Lane.Control, Frame.Of([1])));
 
-        await using NodeHost peer = await NodeHost.StartAsync(port: port);
+        await using NodeHost peer = await StartAsync(port: port);
         peer.Transport.Start(new RecordingReceiver());
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
         Assert.Empty(dialler.Disconnects);
@@ -64,9 +68,9 @@ public sealed class ReconnectTests
     public async Task A_message_from_a_peer_ends_the_reconnect_delay()
     {
         var time = new FakeTimeProvider();
-        await using NodeHost dialling = await NodeHost.StartAsync(
+        await using NodeHost dialling = await StartAsync(
             configure: static options => options.ReconnectDelay = options.ReconnectDelayMax = TimeSpan.FromHours(1), time: time);
-        NodeHost placeholder = await NodeHost.StartAsync();
+        NodeHost placeholder = await StartAsync();
         int port = placeholder.Port;
         await placeholder.DisposeAsync();
         var dialler = new RecordingDialler();
@@ -75,7 +79,7 @@ public sealed class ReconnectTests
             () => dialling.Log.Lines.Count(line => line.Text.Contains("can't be opened", StringComparison.Ordinal)) == 3,
             "dialling failed on all lanes");
 
-        await using NodeHost peer = await NodeHost.StartAsync(port: port);
+        await using NodeHost peer = await StartAsync(port: port);
         peer.Transport.Start(new RecordingReceiver());
         link.Encourage();
         await Wait.UntilAsync(
@@ -91,7 +95,7 @@ public sealed class ReconnectTests
     public async Task A_refused_greeting_is_reported_and_repeated_until_it_is_accepted()
     {
         var receiver = new RecordingReceiver { Accepts = false };
-        await using NodeHost host = await NodeHost.StartAsync(configure: Fast);
+        await using NodeHost host = await StartAsync(configure: Fast);
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
         using IPeerLink link = host.Transport.Connect(host.Address, dialler);
@@ -108,7 +112,7 @@ public sealed class ReconnectTests
     [Fact]
     public async Task A_node_that_is_not_ready_is_dialled_again_until_it_is()
     {
-        await using NodeHost host = await NodeHost.StartAsync(configure: Fast);
+        await using NodeHost host = await StartAsync(configure: Fast);
         var dialler = new RecordingDialler();
         using IPeerLink link = host.Transport.Connect(host.Address, dialler);
         await Wait.UntilAsync(
@@ -122,7 +126,7 @@ public sealed class ReconnectTests
     public async Task A_disposed_link_accepts_no_frames_and_closes_its_streams()
     {
         var receiver = new RecordingReceiver();
-        await using NodeHost host = await NodeHost.StartAsync(configure: Fast);
+        await using NodeHost host = await StartAsync(configure: Fast);
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
         IPeerLink link = host.Transport.Connect(host.Address, dialler);

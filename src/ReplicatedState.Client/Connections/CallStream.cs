@@ -1,0 +1,366 @@
+using System.Buffers;
+using System.Text;
+using Grpc.Core;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>
+/// One pipelined stream to a node. Calls are sent in batches; replies arrive in any order. When the stream ends, all its calls end, and it
+/// is not reopened.
+/// </summary>
+/// <remarks>
+/// The stream accepts calls before the connection is open, so that they are sent as soon as it is. If it ends, the calls that were queued
+/// after the last message was handed to the transport end as <see cref="Delivery.NotSent"/>, all earlier ones as <see cref="Delivery.Lost"/>. Ids
+/// only grow, so one number separates the two.
+/// </remarks>
+internal sealed class CallStream : IMessageReceiver, IDisposable
+{
+    private const long QueuedBytesMax = 64 * 1024 * 1024;
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
+    private static readonly Action<object?, CancellationToken> OnCancelled = static (state, token) =>
+    {
+        var pending = (PendingReply)state!;
+        (pending.Owner as CallStream)?.Cancel(pending, token);
+    };
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<ulong, PendingReply> _pending = [];
+    private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
+    private readonly List<ulong> _overdue = [];
+    private readonly WakeSignal _signal = new(isDeferred: true);
+    private readonly CancellationTokenSource _stop = new();
+    private readonly CancellationToken _stopped;
+    private readonly TimeProvider _time;
+    private readonly int _resultSizeMax;
+    private readonly Action _onSilence;
+    private readonly Action<string>? _onMembers;
+    private readonly ITimer _sweep;
+    private IDialledStream? _call;
+    private ulong _lastId;
+    private ulong _handedOver;
+    private long _silentAt;
+    private int _messageSizeMax = int.MaxValue;
+    private bool _sweeping;
+    private bool _closed;
+    private bool _retired;
+
+    /// <param name="time">The clock for deadlines.</param>
+    /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
+    /// <param name="onMembers">Called with the addresses of the cluster's members whenever the node reports a change.</param>
+    /// <param name="onSilence">Called repeatedly while calls wait and the node has sent no data for 1 s.</param>
+    public CallStream(TimeProvider time, int resultSizeMax, Action onSilence, Action<string>? onMembers = null)
+    {
+        _time = time;
+        _onSilence = onSilence;
+        _onMembers = onMembers;
+        _resultSizeMax = resultSizeMax;
+        _stopped = _stop.Token;
+        _sweep = time.CreateTimer(static state => ((CallStream)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>True if the stream has ended and accepts no more calls.</summary>
+    public bool IsClosed
+    {
+        get
+        {
+            lock (_gate)
+                return _closed;
+        }
+    }
+
+    /// <summary>The transport of the opened stream.</summary>
+    public string Transport => _call!.Transport;
+
+    /// <summary>Queues a call. Returns false if the stream has ended.</summary>
+    public bool TrySend(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
+    {
+        lock (_gate)
+        {
+            if (_closed || _retired)
+            {
+                reply = default;
+                return false;
+            }
+
+            if (_outgoing.QueuedBytes > QueuedBytesMax)
+            {
+                reply = ValueTask.FromResult(new EndpointReply
+                {
+                    Status = ReplyStatus.Overloaded,
+                    Message = $"The client already has {_outgoing.QueuedBytes} bytes of calls that wait to be sent to the node.",
+                });
+                return true;
+            }
+
+            Enqueue(request, cancellationToken, out reply);
+        }
+
+        _signal.Set();
+        return true;
+    }
+
+    /// <summary>Opens the stream. Returns once the node has accepted it.</summary>
+    /// <exception cref="RpcException">The node is unreachable or refuses the stream.</exception>
+    /// <exception cref="OperationCanceledException">The node accepted the connection, but not the stream.</exception>
+    public async Task OpenAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
+    {
+        Metadata sent = ClientProtocol.Accept(_resultSizeMax);
+        await security.AddCredentialsAsync(sent, cancellationToken).ConfigureAwait(false);
+        using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopped);
+        Attach(await dialler.OpenAsync(ClientProtocol.Call, sent, greeting: null, opening.Token).ConfigureAwait(false));
+    }
+
+    /// <summary>Takes the stream that was opened.</summary>
+    public void Attach(IDialledStream opened)
+    {
+        _call = opened;
+        if (IsClosed)
+            _call.Dispose();
+        if (ClientProtocol.AcceptedBy(_call.Headers) is { } size)
+            _messageSizeMax = size + ClientRequestCodec.OverheadMax;
+    }
+
+    /// <summary>Sends calls and receives replies until the opened stream ends.</summary>
+    /// <returns>Why the stream ended. All its pending calls end with the same reason.</returns>
+    public async Task<string> ServeAsync()
+    {
+        string reason = "the node ended the stream";
+        ReplyStatus refusal = ReplyStatus.Ok;
+        Task writing = WriteAsync(_call!);
+        try
+        {
+            await _call!.ReadAllAsync(this, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            reason = ConnectionFailure.Reason(e);
+            refusal = ConnectionFailure.RefusalOf(e);
+        }
+
+        End(reason, refusal);
+        await writing.ConfigureAwait(false);
+        return reason;
+    }
+
+    /// <summary>Sends no more calls after the present ones. The node ends the stream when it has answered all of them.</summary>
+    public void Retire()
+    {
+        lock (_gate)
+            _retired = true;
+        _signal.Set();
+    }
+
+    /// <summary>Ends the stream. Its pending calls end as <see cref="Delivery.NotSent"/> or <see cref="Delivery.Lost"/>.</summary>
+    public void End(string reason) => End(reason, ReplyStatus.Ok);
+
+    /// <summary>Ends the stream. If the node refused the caller, its calls are answered with that refusal.</summary>
+    private void End(string reason, ReplyStatus refusal)
+    {
+        lock (_gate)
+        {
+            if (_closed)
+                return;
+            _closed = true;
+            foreach ((ulong id, PendingReply pending) in _pending)
+            {
+                if (refusal != ReplyStatus.Ok)
+                    pending.Settle(new EndpointReply { Status = refusal, Message = reason });
+                else
+                    pending.Settle(id > _handedOver ? EndpointReply.NotSent(reason) : EndpointReply.Lost(reason));
+            }
+
+            _pending.Clear();
+            _outgoing.Clear();
+            _sweep.Dispose();
+        }
+
+        // Disposing the call cancels it if it is still running. That also ends a write that waits for the node to read.
+        _call?.Dispose();
+        _signal.Set();
+    }
+
+    /// <summary>Ends the stream, or the attempt to open it.</summary>
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _stop.Dispose();
+        End("the client was disposed");
+    }
+
+    private void Enqueue(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
+    {
+        ulong id = ++_lastId;
+        int size = ClientRequestCodec.Measure(id, request);
+        var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
+        writer.Frame(ClientProtocol.BatchItem, size);
+        ClientRequestCodec.Write(ref writer, id, request);
+
+        PendingReply pending = PendingReply.Rent();
+        pending.Id = id;
+        pending.Owner = this;
+        pending.IsWatch = request.Kind == ClientCallKind.Watch;
+        pending.Deadline = request.Timeout > TimeSpan.Zero
+            ? After(request.Timeout)
+            : long.MaxValue;
+        reply = pending.Task;
+        if (_pending.Count == 0)
+            RestartSilence();
+        _pending.Add(id, pending);
+        if (!_sweeping)
+        {
+            _sweeping = true;
+            _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
+        }
+
+        pending.Watch(OnCancelled, cancellationToken);
+    }
+
+    private async Task WriteAsync(IDialledStream writer)
+    {
+        try
+        {
+            while (true)
+            {
+                WireMessage? message;
+                bool isLast;
+                lock (_gate)
+                {
+                    if (_closed)
+                        return;
+                    message = _outgoing.Take();
+                    isLast = _retired;
+                    _handedOver += (ulong)(message?.Items ?? 0);
+                }
+
+                if (message is null && isLast)
+                {
+                    await writer.CompleteAsync().ConfigureAwait(false);
+                    return;
+                }
+
+                if (message is null)
+                {
+                    await _signal.WaitAsync().ConfigureAwait(false);
+                    continue;
+                }
+
+                using (message)
+                {
+                    if (message.Length > _messageSizeMax)
+                        Refuse(message);
+                    else
+                        await writer.WriteAsync(message).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        {
+            // A write can notice the end of a connection before gRPC does, and then reports it as an HTTP error. The reading side notices
+            // the same end and leaves its loop by itself, with the node's message. A write to a call that is over lacks that message.
+            if (e is not RpcException { Status.Detail.Length: 0 })
+                End(ConnectionFailure.Reason(e));
+        }
+    }
+
+    /// <summary>
+    /// Refuses a message that is larger than the node accepts. Such a message contains a single call, because calls are never batched up to
+    /// that size.
+    /// </summary>
+    private void Refuse(WireMessage message)
+    {
+        var batch = new ProtoReader(message.Bytes);
+        batch.TryReadField(out _);
+        ulong id = ClientRequestFields.Parse(batch.Bytes()).Id;
+        PendingReply? pending;
+        lock (_gate)
+            _pending.Remove(id, out pending);
+        pending?.Settle(new EndpointReply
+        {
+            Status = ReplyStatus.PayloadTooLarge,
+            Message = $"The encoded call has {message.Length} bytes; "
+                + $"the node accepts at most {_messageSizeMax - ClientRequestCodec.OverheadMax} (transport.max_message_size).",
+        });
+    }
+
+    void IMessageReceiver.OnMessage(in ReadOnlySequence<byte> message)
+    {
+        using WireMessage? joined = message.IsSingleSegment ? null : WireMessage.Copy(message);
+        var batch = new ProtoReader(joined is null ? message.FirstSpan : joined.Bytes);
+        while (batch.TryReadField(out int number))
+        {
+            if (number != ClientProtocol.BatchItem)
+            {
+                batch.Skip();
+                continue;
+            }
+
+            ClientReplyFields fields = ClientReplyFields.Parse(batch.Bytes());
+            if (!fields.Members.IsEmpty)
+                _onMembers?.Invoke(Encoding.UTF8.GetString(fields.Members));
+            PendingReply? pending;
+            lock (_gate)
+            {
+                _pending.Remove(fields.Id, out pending);
+                RestartSilence();
+            }
+
+            // Null if the caller cancelled the call or the attempt timed out.
+            pending?.Settle(fields.ToReply());
+        }
+    }
+
+    private void Cancel(PendingReply pending, CancellationToken token)
+    {
+        lock (_gate)
+        {
+            if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
+                return;
+            _pending.Remove(pending.Id);
+        }
+
+        pending.SettleCancelled(token);
+    }
+
+    /// <summary>Restarts the measurement of the node's silence: it has sent data, or no call was waiting until now.</summary>
+    private void RestartSilence() => _silentAt = After(SilenceThreshold);
+
+    private long After(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
+
+    private void Sweep()
+    {
+        bool isSilent = false;
+        lock (_gate)
+        {
+            long now = _time.GetTimestamp();
+            foreach ((ulong id, PendingReply pending) in _pending)
+            {
+                if (pending.Deadline <= now)
+                    _overdue.Add(id);
+                else
+                    isSilent |= !pending.IsWatch;
+            }
+
+            isSilent &= now >= _silentAt;
+            if (isSilent)
+                _silentAt = After(SilenceRepeat);
+
+            foreach (ulong id in _overdue)
+            {
+                _pending.Remove(id, out PendingReply? pending);
+                // The call's bytes may still be queued and be sent later, so only Lost is correct.
+                pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
+            }
+
+            _overdue.Clear();
+            _sweeping = _pending.Count > 0 && !_closed;
+            if (_sweeping)
+                _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
+        }
+
+        if (isSilent)
+            _onSilence();
+    }
+}

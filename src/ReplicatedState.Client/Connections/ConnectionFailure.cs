@@ -1,0 +1,64 @@
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Grpc.Core;
+using Polly.Timeout;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>Describes for users why a node is unreachable.</summary>
+internal static class ConnectionFailure
+{
+    /// <summary>Whether an exception is one by which a stream of some transport reports its end.</summary>
+    public static bool IsOne(Exception failure) => failure is RpcException or HttpRequestException or OperationCanceledException
+        or IOException or SocketException or AuthenticationException or InvalidDataException or InvalidOperationException;
+
+    /// <summary>
+    /// Returns the status with which a node refuses the caller of a stream; <see cref="ReplyStatus.Ok"/> for a failure, after which another
+    /// node may answer.
+    /// </summary>
+    public static ReplyStatus RefusalOf(Exception failure) => failure is not RpcException rpc ? ReplyStatus.Ok : rpc.StatusCode switch
+    {
+        StatusCode.Unauthenticated => ReplyStatus.Unauthenticated,
+        StatusCode.PermissionDenied => ReplyStatus.AccessDenied,
+        _ => ReplyStatus.Ok,
+    };
+
+    /// <summary>Returns a message that names the cause of a failure.</summary>
+    public static string Reason(Exception failure)
+    {
+        for (Exception? cause = failure;
+            cause is not null;
+            cause = cause is RpcException rpc ? rpc.Status.DebugException : cause.InnerException)
+        {
+            switch (cause)
+            {
+                case TlsRefusedException:
+                    return cause.Message;
+                case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
+                    return "the connection was refused: no process listens on that port";
+                case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain }:
+                    return "the host name is unknown";
+                case SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable }:
+                    return "there is no network route to the host";
+                case SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutRejectedException or TimeoutException:
+                    return "the node didn't answer in time";
+                case HttpIOException { HttpRequestError: HttpRequestError.HttpProtocolError } silent
+                    when silent.Message.Contains("ping", StringComparison.Ordinal):
+                case HttpRequestException { HttpRequestError: HttpRequestError.HttpProtocolError } unanswered
+                    when unanswered.Message.Contains("ping", StringComparison.Ordinal):
+                    return "the node didn't answer in time";
+                case HttpRequestException
+                {
+                    HttpRequestError: HttpRequestError.HttpProtocolError or HttpRequestError.VersionNegotiationError
+                }:
+                    return "the server at that address doesn't speak HTTP/2 as nodes do: "
+                        + $"check that it isn't the port for HTTP clients (http_port), or a proxy ({cause.Message})";
+            }
+        }
+
+        // This side cancels a stream if the node is silent for too long.
+        if (failure is RpcException { StatusCode: StatusCode.Cancelled })
+            return "the node didn't answer in time";
+        return failure is RpcException { Status.Detail.Length: > 0 } answer ? answer.Status.Detail : failure.Message;
+    }
+}

@@ -1,0 +1,29 @@
+using System.Net.Security;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>How connections are opened and kept, on every transport.</summary>
+internal sealed record ConnectionSettings
+{
+    /// <summary>Creates the connector of a connection.</summary>
+    public required Func<NodeConnector> Connect { get; init; }
+
+    /// <summary>TLS as the framework configures it, above what the connector does; null for none.</summary>
+    public required SslClientAuthenticationOptions? Tls { get; init; }
+
+    public required TimeSpan ConnectTimeout { get; init; }
+
+    /// <summary>How long a connection without streams is kept open.</summary>
+    public required TimeSpan IdleTimeout { get; init; }
+
+    /// <summary>How long a connection is used.</summary>
+    public required TimeSpan MaxAge { get; init; }
+
+    /// <summary>When a silent connection is pinged, and when it is closed; null for never.</summary>
+    public required (TimeSpan Interval, TimeSpan Timeout)? KeepAlive { get; init; }
+
+    /// <summary>The largest message that this end receives, in bytes.</summary>
+    public required int ReceivedBytesMax { get; init; }
+
+    public required TimeProvider Time { get; init; }
+}

@@ -1,0 +1,34 @@
+using System.Net;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>Opens the connections of one channel to a node, with TLS or without.</summary>
+/// <param name="tls">Encrypts the connections; null for none.</param>
+/// <param name="mayFallBack">
+/// Whether a node that speaks no TLS is reached without it, as long as a cluster is being changed to TLS.
+/// </param>
+internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
+{
+    private volatile IReadOnlyList<string>? _names;
+
+    /// <summary>The names in the certificate of the node at the latest connection; null if that one isn't encrypted.</summary>
+    public IReadOnlyList<string>? CertificateNames => _names;
+
+    /// <summary>Opens a connection.</summary>
+    public async ValueTask<Stream> ConnectAsync(DnsEndPoint host, bool isHttp2, CancellationToken cancellation)
+    {
+        Stream connection = await NodeSocket.ConnectAsync(host, cancellation).ConfigureAwait(false);
+        if (tls is null)
+            return connection;
+        try
+        {
+            (Stream encrypted, _names) = await tls.EncryptAsync(connection, host.Host, isHttp2, cancellation).ConfigureAwait(false);
+            return encrypted;
+        }
+        catch (TlsRefusedException refused) when (mayFallBack && !refused.IsCertificateRefused)
+        {
+            _names = null;
+            return await NodeSocket.ConnectAsync(host, cancellation).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>Connects to a host through whichever of its addresses answers first.</summary>
+/// <remarks>
+/// If the first address is silent, as with a broken IPv6 route, it would otherwise use up the whole connection timeout. So the next address
+/// is tried after 250 ms without an answer, as in RFC 8305. With a custom connect callback, a gRPC channel also leaves the delays between
+/// connection attempts to its user.
+/// </remarks>
+internal static class NodeSocket
+{
+    private static readonly TimeSpan FallbackDelay = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Connects to a host.</summary>
+    /// <exception cref="SocketException">The host is unknown, or none of its addresses accepted a connection.</exception>
+    public static async Task<Stream> ConnectAsync(DnsEndPoint host, CancellationToken cancellation)
+    {
+        IPAddress[] addresses = await Dns.GetHostAddressesAsync(host.Host, cancellation).ConfigureAwait(false);
+        if (addresses.Length == 0)
+            throw new SocketException((int)SocketError.HostNotFound);
+        return new NetworkStream(
+            await ConnectAsync([.. addresses.Select(address => new IPEndPoint(address, host.Port))], cancellation).ConfigureAwait(false),
+            ownsSocket: true);
+    }
+
+    /// <summary>Returns the first connection that succeeds, and cancels the other attempts.</summary>
+    /// <param name="addresses">The addresses in the order in which they are tried; at least one.</param>
+    /// <param name="cancellation">Cancels all attempts.</param>
+    /// <exception cref="SocketException">No address accepted a connection. This is the error of the first failed attempt.</exception>
+    public static async Task<Socket> ConnectAsync(IReadOnlyList<IPEndPoint> addresses, CancellationToken cancellation)
+    {
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var attempts = new List<Task<Socket>>();
+        Exception? refusal = null;
+        try
+        {
+            for (int next = 0; next < addresses.Count || attempts.Count > 0;)
+            {
+                if (next < addresses.Count)
+                    attempts.Add(OpenAsync(addresses[next++], others.Token));
+                Task<Task<Socket>> first = Task.WhenAny(attempts);
+                if (next < addresses.Count
+                    && await Task.WhenAny(
+                        first, Task.Delay(FallbackDelay, TimeProvider.System, others.Token)).ConfigureAwait(false) != first)
+                    continue;
+                Task<Socket> attempt = await first.ConfigureAwait(false);
+                attempts.Remove(attempt);
+                if (attempt.IsCompletedSuccessfully)
+                    return await attempt.ConfigureAwait(false);
+                cancellation.ThrowIfCancellationRequested();
+                refusal ??= attempt.Exception!.InnerException;
+            }
+        }
+        finally
+        {
+            await others.CancelAsync().ConfigureAwait(false);
+            foreach (Task<Socket> attempt in attempts)
+                _ = attempt.ContinueWith(
+                    static late => late.Result.Dispose(),
+                    CancellationToken.None,
+                    TaskContinuationOptions.OnlyOnRanToCompletion,
+                    TaskScheduler.Default);
+        }
+
+        throw refusal!;
+    }
+
+    private static async Task<Socket> OpenAsync(IPEndPoint address, CancellationToken cancellation)
+    {
+        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(address, cancellation).ConfigureAwait(false);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using Grpc.Core;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Grpc;
+
+/// <summary>A gRPC stream that this process has opened.</summary>
+internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call)
+    : IDialledStream
+{
+    private bool _disposed;
+
+    public string Transport => "gRPC";
+
+    public Metadata Headers { get; private set; } = Metadata.Empty;
+
+    public IReadOnlyList<string>? CertificateNames => connection.CertificateNames;
+
+    /// <inheritdoc cref="Connections.NodeDialler.OpenAsync"/>
+    public static async Task<IDialledStream> OpenAsync(
+        GrpcConnection connection, StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
+    {
+        var method = new Method<IOutgoingMessage, WireMessage>(
+            MethodType.DuplexStreaming, name.Service, name.Method, MessageMarshallers.Outgoing, MessageMarshallers.Owned);
+        AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call = connection.Start(method, headers);
+        var stream = new GrpcDialledStream(connection, call);
+        try
+        {
+            if (greeting is not null)
+                await stream.WriteAsync(greeting, cancellation).ConfigureAwait(false);
+            stream.Headers = await call.ResponseHeadersAsync.WaitAsync(cancellation).ConfigureAwait(false);
+            return stream;
+        }
+        catch
+        {
+            stream.Dispose();
+            throw;
+        }
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation)
+    {
+        if (!await call.ResponseStream.MoveNext(cancellation).ConfigureAwait(false))
+            return false;
+        using WireMessage message = call.ResponseStream.Current;
+        receiver.OnMessage(new ReadOnlySequence<byte>(message.Memory));
+        return true;
+    }
+
+    public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation = default) =>
+        new(call.RequestStream.WriteAsync(message, cancellation));
+
+    public Task CompleteAsync() => call.RequestStream.CompleteAsync();
+
+    public void Dispose()
+    {
+        if (Interlocked.Exchange(ref _disposed, true))
+            return;
+        call.Dispose();
+        connection.OnStreamEnded();
+    }
+}

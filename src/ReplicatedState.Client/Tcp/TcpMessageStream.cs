@@ -1,0 +1,188 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Grpc.Core;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Tcp;
+
+/// <summary>Either end of a connection of the TCP transport: frames, and the pings that detect a dead connection.</summary>
+/// <remarks>A write reaches the socket on the caller's thread, and a message is handled on the thread that has read it.</remarks>
+internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, ConnectionSettings settings) : IMessageStream, IDisposable
+{
+    private readonly SemaphoreSlim _writing = new(1);
+    private ITimer? _keepAlive;
+    private Status? _end;
+    private int _silentChecks;
+    private bool _hasWritten;
+    private volatile bool _isReading;
+    private volatile bool _hasTimedOut;
+
+    public Metadata Headers { get; private set; } = Metadata.Empty;
+
+    /// <summary>The largest message that this end accepts, in bytes.</summary>
+    public int ReceivedBytesMax { get; set; }
+
+    /// <summary>Waits for the other end's headers, and starts the pings.</summary>
+    public async Task ReadHeadersAsync(CancellationToken cancellation)
+    {
+        await ReadFrameAsync(TcpFrameKind.Headers, receiver: null, toEnd: false, cancellation).ConfigureAwait(false);
+        if (settings.KeepAlive is not { Interval: var interval })
+            return;
+
+        // All connections of a process are checked at the same moments, so that one wake-up serves them.
+        var late = TimeSpan.FromTicks(settings.Time.GetElapsedTime(0).Ticks % interval.Ticks);
+        _keepAlive = settings.Time.CreateTimer(static stream => ((TcpMessageStream)stream!).Check(), this, interval - late, interval);
+    }
+
+    public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
+        ReadFrameAsync(TcpFrameKind.Message, receiver, toEnd: false, cancellation);
+
+    /// <summary>One loop reads all messages, so that waiting for the next one allocates nothing.</summary>
+    public Task ReadAllAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
+        ReadFrameAsync(TcpFrameKind.Message, receiver, toEnd: true, cancellation).AsTask();
+
+    public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation = default) =>
+        WriteFrameAsync(TcpFrameKind.Message, message, cancellation);
+
+    /// <summary>Closes the connection at once.</summary>
+    public void Dispose()
+    {
+        _keepAlive?.Dispose();
+        Abort();
+    }
+
+    /// <summary>Closes the connection, which ends the read and the write that are under way. Any thread.</summary>
+    protected abstract void Abort();
+
+    /// <summary>Ends all writing, so that the owner of the pipes may complete them.</summary>
+    protected Task StopWritingAsync()
+    {
+        _keepAlive?.Dispose();
+        return _writing.WaitAsync();
+    }
+
+    /// <summary>Sends a frame, and disposes its body.</summary>
+    protected async Task WriteControlAsync(TcpFrameKind kind, WireMessage body, CancellationToken cancellation)
+    {
+        using (body)
+            await WriteFrameAsync(kind, body, cancellation).ConfigureAwait(false);
+    }
+
+    private async ValueTask<bool> ReadFrameAsync(
+        TcpFrameKind expected, IMessageReceiver? receiver, bool toEnd, CancellationToken cancellation)
+    {
+        while (_end is null)
+        {
+            ReadResult read;
+            try
+            {
+                _isReading = true;
+                read = await input.ReadAsync(cancellation).ConfigureAwait(false);
+            }
+            catch (Exception) when (_hasTimedOut)
+            {
+                throw Closed();
+            }
+
+            _isReading = false;
+            Volatile.Write(ref _silentChecks, 0);
+            if (Handle(read, expected, receiver) == expected && !toEnd)
+                return true;
+        }
+
+        return _end.Value.StatusCode == StatusCode.OK ? false : throw new RpcException(_end.Value);
+    }
+
+    /// <summary>Handles the first frame and returns its kind; null if it is incomplete.</summary>
+    private TcpFrameKind? Handle(in ReadResult read, TcpFrameKind expected, IMessageReceiver? receiver)
+    {
+        if (!TcpProtocol.TryRead(read.Buffer, ReceivedBytesMax, out TcpFrameKind kind, out ReadOnlySequence<byte> body))
+        {
+            input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            return read.IsCompleted ? throw Closed() : null;
+        }
+
+        switch (kind)
+        {
+            case TcpFrameKind.Message when kind == expected:
+                receiver!.OnMessage(body);
+                break;
+            case TcpFrameKind.Headers when kind == expected:
+                Headers = TcpProtocol.DecodeHeaders(body);
+                break;
+            case TcpFrameKind.End when expected == TcpFrameKind.Message:
+                _end = TcpProtocol.DecodeStatus(body);
+                break;
+            case TcpFrameKind.Ping:
+                _ = SignalAsync(TcpFrameKind.Pong);
+                break;
+            case not TcpFrameKind.Pong:
+                throw new InvalidDataException($"A frame of kind {kind} arrived in place of one of kind {expected}.");
+        }
+
+        input.AdvanceTo(body.End);
+        return kind;
+    }
+
+    private IOException Closed() => new("the connection was closed", _hasTimedOut ? new TimeoutException() : null);
+
+    private async ValueTask WriteFrameAsync(TcpFrameKind kind, IOutgoingMessage body, CancellationToken cancellation)
+    {
+        await _writing.WaitAsync(cancellation).ConfigureAwait(false);
+        await WriteAndReleaseAsync(kind, body, cancellation).ConfigureAwait(false);
+    }
+
+    private async ValueTask WriteAndReleaseAsync(TcpFrameKind kind, IOutgoingMessage? body, CancellationToken cancellation)
+    {
+        try
+        {
+            Volatile.Write(ref _hasWritten, true);
+            TcpProtocol.Write(output, kind, body);
+            if ((await output.FlushAsync(cancellation).ConfigureAwait(false)).IsCompleted)
+                throw Closed();
+        }
+        catch
+        {
+            Abort(); // a part of the frame may have left, and no other can follow that
+            throw;
+        }
+        finally
+        {
+            _writing.Release();
+        }
+    }
+
+    /// <summary>Sends a ping or a pong, unless a write is under way: its bytes show as well that this end is alive.</summary>
+    private async Task SignalAsync(TcpFrameKind kind)
+    {
+        try
+        {
+            if (_writing.Wait(0))
+                await WriteAndReleaseAsync(kind, body: null, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        {
+            // The read fails too, and reports it.
+        }
+    }
+
+    /// <summary>
+    /// Silence is counted in checks during a read, so a pause of this process doesn't count against the other end. An end that only
+    /// receives pings too: the other's own ping may wait behind a long message.
+    /// </summary>
+    private void Check()
+    {
+        (TimeSpan interval, TimeSpan timeout) = settings.KeepAlive!.Value;
+        int silentIntervals = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
+        if (interval * (silentIntervals - 1) >= timeout)
+        {
+            _hasTimedOut = true;
+            Abort();
+        }
+        else if (!Interlocked.Exchange(ref _hasWritten, false) || silentIntervals > 0)
+        {
+            _ = SignalAsync(TcpFrameKind.Ping);
+        }
+    }
+}

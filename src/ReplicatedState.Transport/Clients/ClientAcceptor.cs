@@ -1,0 +1,90 @@
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Transport.Peers;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>Admits clients, and serves their streams.</summary>
+internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSink sink, IClock clock, ILogger logger)
+{
+    private const long FullLogIntervalMs = 60_000;
+    private long _nextFullLogMs = long.MinValue;
+
+    /// <summary>Passes a stream's calls to the node, and sends the replies, until the stream ends.</summary>
+    public async Task ServeAsync(IAcceptedStream stream, CancellationToken cancellation)
+    {
+        Admit(stream.Request);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, transport.Stopping);
+        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => sink.MemberAddresses);
+
+        // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
+        // were lost.
+        await stream.WriteHeadersAsync(ClientProtocol.Accept(transport.Settings.MaxMessageSize)).ConfigureAwait(false);
+        Task writing = replies.RunAsync(stream, ending.Token);
+        try
+        {
+            var calls = new CallReceiver(sink, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
+            await stream.ReadAllAsync(calls, ending.Token).ConfigureAwait(false);
+            replies.EndWhenAnswered();
+            await writing.WaitAsync(ending.Token).ConfigureAwait(false);
+        }
+        catch (InvalidDataException e)
+        {
+            LogMalformed(logger, stream.Peer, e.Message);
+            throw new RpcException(new Status(StatusCode.InvalidArgument, e.Message));
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException)
+        {
+            LogEnded(logger, stream.Peer, e.Message);
+            throw new RpcException(new Status(StatusCode.Unavailable, "The node ended the stream."));
+        }
+        finally
+        {
+            // No write may outlast this method. Cancel a write that is blocked because the client doesn't read.
+            replies.End();
+            await ending.CancelAsync().ConfigureAwait(false);
+            await writing.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Accepts a client's call if the number of client connections allows it: members need the others.</summary>
+    /// <exception cref="RpcException">Clients have too many connections already.</exception>
+    public void Admit(HttpContext request)
+    {
+        if (request.Features.Get<IPeerPortConnection>()?.TryServeClient() != false)
+            return;
+        long nowMs = clock.MonotonicMs;
+        long nextMs = Volatile.Read(ref _nextFullLogMs);
+        if (nowMs >= nextMs && Interlocked.CompareExchange(ref _nextFullLogMs, nowMs + FullLogIntervalMs, nextMs) == nextMs)
+            LogFull(logger, $"{request.Connection.RemoteIpAddress}:{request.Connection.RemotePort}");
+        throw new RpcException(
+            new Status(StatusCode.Unavailable, "The node has the maximum number of client connections (transport.max_connections)."));
+    }
+
+    /// <summary>The largest result that both the node and the client accept, in bytes.</summary>
+    public int ReplySizeMax(HttpContext request) => Math.Min(
+        transport.Settings.MaxMessageSize,
+        ClientProtocol.SizeIn(request.Request.Headers[ClientProtocol.MessageSizeHeader]) ?? int.MaxValue);
+
+    [LoggerMessage(
+        70,
+        LogLevel.Warning,
+        "Closed the stream of the client at {Peer}, because it violates the client protocol: {Reason} "
+            + "Check that the client has a compatible version.")]
+    private static partial void LogMalformed(ILogger logger, string peer, string reason);
+
+    [LoggerMessage(
+        71,
+        LogLevel.Warning,
+        "Refused the client at {Peer}, because clients have the maximum number of connections. "
+            + "Use one ReplicatedStateClient per process, so that its calls share a connection, or raise transport.max_connections. "
+            + "This warning is logged at most once a minute.")]
+    private static partial void LogFull(ILogger logger, string peer);
+
+    [LoggerMessage(72, LogLevel.Debug, "The stream of the client at {Peer} ended: {Reason}")]
+    private static partial void LogEnded(ILogger logger, string peer, string reason);
+}

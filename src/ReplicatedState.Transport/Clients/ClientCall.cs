@@ -1,0 +1,56 @@
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>A call that has arrived from a client, on its way through the node.</summary>
+internal abstract class ClientCall : NodeRequest
+{
+    private ulong _timeoutMs;
+    private string? _mistake;
+    private ReplyStatus _mistakeStatus;
+
+    /// <summary>The largest result that the client accepts, in bytes.</summary>
+    public int ReplySizeMax { get; set; }
+
+    /// <summary>Passes the call to the node, or refuses it if it is malformed or not permitted.</summary>
+    public void Submit(IRequestSink node, ClientIdentity caller, IClock clock)
+    {
+        Caller = caller.NameFor(this);
+        if (_timeoutMs > 0)
+            DeadlineMs = Math.Min(DeadlineMs, clock.MonotonicMs + (long)Math.Min(_timeoutMs, int.MaxValue));
+        if (caller.RefusalOf(Kind) is { } refusal)
+            Refuse(ReplyStatus.AccessDenied, refusal);
+        else if (_mistake is not null)
+            Refuse(_mistakeStatus, _mistake);
+        else
+            node.Submit(this);
+    }
+
+    /// <summary>Refuses a call that wasn't submitted.</summary>
+    public void Refuse(ReplyStatus status, string message)
+    {
+        Payload.Release();
+        Answer(new NodeReply { Status = status, Message = message });
+    }
+
+    public sealed override void Complete(in NodeReply reply)
+    {
+        if (reply.Body.Length > ReplySizeMax)
+            Answer(ReplyTooLarge.Instead(reply, Kind, ReplySizeMax));
+        else
+            Answer(reply);
+    }
+
+    /// <summary>Fills the call from a received message in a slab.</summary>
+    protected void Fill(in ClientRequestFields fields, PayloadSlab slab, int offset)
+    {
+        _timeoutMs = fields.TimeoutMs;
+        _mistakeStatus = RequestReader.Fill(this, fields, slab, offset, out _mistake);
+    }
+
+    /// <summary>Sends the reply.</summary>
+    protected abstract void Answer(in NodeReply reply);
+}

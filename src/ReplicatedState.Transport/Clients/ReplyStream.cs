@@ -1,0 +1,128 @@
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Requests;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>
+/// The replies of one client stream. One loop writes them in batches, in the order in which the node completes the calls. Safe for
+/// concurrent use.
+/// </summary>
+/// <param name="unansweredMax">The most unanswered calls; further calls are refused.</param>
+/// <param name="members">
+/// Returns the addresses of the members, to which the client can switch if this node fails. The first reply contains them, and the next one
+/// after each change.
+/// </param>
+/// <remarks>
+/// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
+/// its stream is closed. This limits the memory that replies take.
+/// </remarks>
+internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null)
+{
+    /// <summary>The largest reply that also carries the members' addresses. A larger one might exceed the message size with them.</summary>
+    private const int SmallReplyMax = 4096;
+    private readonly Lock _gate = new();
+    private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
+    private readonly WakeSignal _signal = new(isDeferred: true);
+    private string _sentMembers = "";
+    private int _unanswered;
+    private bool _ending;
+    private bool _ended;
+
+    /// <summary>Why a call beyond the limit is refused.</summary>
+    public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
+
+    /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
+    public Admission Admit()
+    {
+        lock (_gate)
+        {
+            _unanswered++;
+            if (_unanswered <= unansweredMax)
+                return Admission.Submit;
+            return _unanswered <= 2L * unansweredMax ? Admission.Refuse : Admission.CloseStream;
+        }
+    }
+
+    /// <summary>Queues the reply of a counted call. Called by threads of the node.</summary>
+    public void Write(ulong id, in NodeReply reply)
+    {
+        lock (_gate)
+        {
+            if (_ended)
+                return;
+            string? changedMembers = reply.Body.Length <= SmallReplyMax && members?.Invoke() is { } known && known != _sentMembers
+                ? _sentMembers = known
+                : null;
+            int size = NodeReplyCodec.Measure(id, reply, changedMembers);
+            var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
+            writer.Frame(ClientProtocol.BatchItem, size);
+            NodeReplyCodec.Write(ref writer, id, reply, changedMembers);
+        }
+
+        _signal.Set();
+    }
+
+    /// <summary>Reports that the client sends no more calls: <see cref="RunAsync"/> returns when the last one is answered.</summary>
+    public void EndWhenAnswered()
+    {
+        lock (_gate)
+            _ending = true;
+        _signal.Set();
+    }
+
+    /// <summary>Drops all queued and further replies, because the client no longer reads them.</summary>
+    public void End()
+    {
+        lock (_gate)
+        {
+            _ended = true;
+            _outgoing.Clear();
+        }
+
+        _signal.Set();
+    }
+
+    /// <summary>Writes replies until the stream ends or the client disconnects.</summary>
+    public async Task RunAsync(IMessageStream writer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            while (TryTake(out WireMessage? message))
+            {
+                if (message is null)
+                {
+                    await _signal.WaitAsync().ConfigureAwait(false);
+                    continue;
+                }
+
+                using (message)
+                {
+                    await writer.WriteAsync(message, cancellationToken).ConfigureAwait(false);
+                    lock (_gate)
+                        _unanswered -= message.Items;
+                }
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException or InvalidOperationException)
+        {
+            // The client disconnected, or the node stops. The reading side fails for the same reason and reports it.
+            End();
+        }
+    }
+
+    /// <summary>Takes the next message to write; null if there is none.</summary>
+    internal WireMessage? Take()
+    {
+        lock (_gate)
+            return _outgoing.Take();
+    }
+
+    private bool TryTake(out WireMessage? message)
+    {
+        lock (_gate)
+        {
+            message = _outgoing.Take();
+            return message is not null || !(_ended || (_ending && _unanswered == 0));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using ReplicatedState.Runtime.Requests;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>
+/// Replaces a result that is too large for the client's connection. Sending it would end the stream, and with it every other call.
+/// </summary>
+internal static class ReplyTooLarge
+{
+    /// <summary>
+    /// For a command, the replacement says that it was executed but its reply can't be sent; for a query, that it can't be answered.
+    /// </summary>
+    public static NodeReply Instead(in NodeReply reply, RequestKind kind, int sizeMax) => new()
+    {
+        Status = kind == RequestKind.Command ? ReplyStatus.ReplyUnavailable : ReplyStatus.PayloadTooLarge,
+        Message = $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted (transport.max_message_size of the node, "
+            + "MaxMessageSize of the client).",
+        Index = reply.Index,
+        Term = reply.Term,
+        Group = reply.Group,
+        Epoch = reply.Epoch,
+    };
+}

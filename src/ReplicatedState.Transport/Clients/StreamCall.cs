@@ -1,0 +1,65 @@
+using System.Collections.Concurrent;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Requests;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>One call of a client stream on its way through the node. Instances are pooled.</summary>
+internal sealed class StreamCall : ClientCall
+{
+    private const int PooledMax = 16 * 1024;
+    private static readonly ConcurrentQueue<StreamCall> Pool = new();
+    private static int _pooled;
+
+    private StreamCall()
+    {
+    }
+
+    /// <summary>The client's id of the call.</summary>
+    public ulong Id { get; set; }
+
+    /// <summary>The next call of the same message.</summary>
+    public StreamCall? Next { get; set; }
+
+    /// <summary>The stream for the reply.</summary>
+    public ReplyStream? Replies { get; set; }
+
+    /// <summary>Creates a call from a received message in a slab.</summary>
+    public static StreamCall Read(in ClientRequestFields fields, PayloadSlab slab, int offset)
+    {
+        if (Pool.TryDequeue(out StreamCall? call))
+            Interlocked.Decrement(ref _pooled);
+        else
+            call = new StreamCall();
+        call.Id = fields.Id;
+        call.Fill(fields, slab, offset);
+        return call;
+    }
+
+    /// <summary>Releases the call without a reply.</summary>
+    public void Discard()
+    {
+        Payload.Release();
+        Recycle();
+    }
+
+    protected override void Answer(in NodeReply reply)
+    {
+        Replies!.Write(Id, reply);
+        Recycle();
+    }
+
+    private void Recycle()
+    {
+        Payload = default;
+        IdempotencyKey = default;
+        DeadlineMs = long.MaxValue;
+        Next = null;
+        Replies = null;
+        if (Volatile.Read(ref _pooled) >= PooledMax)
+            return;
+        Interlocked.Increment(ref _pooled);
+        Pool.Enqueue(this);
+    }
+}

@@ -1,0 +1,40 @@
+using System.IO.Compression;
+
+namespace ReplicatedState.Transport.Peers;
+
+/// <summary>Compresses the messages of one lane if that makes them smaller. One caller at a time.</summary>
+/// <remarks>
+/// gRPC's own compression isn't used. It compresses every message, even if the result is larger; it chooses the level itself, and doesn't
+/// pool its memory. When the receiver decompresses, only the maximum message size limits the result.
+/// </remarks>
+internal sealed class FrameDeflater(int level) : IDisposable
+{
+    /// <summary>Smaller messages aren't compressed: the overhead and the CPU time of deflate outweigh the saved bytes.</summary>
+    public const int MessageSizeMin = 1024;
+
+    /// <summary>The largest buffer that is kept for the next message. A larger one is used once.</summary>
+    private const int KeptBytesMax = 512 * 1024;
+
+    private readonly ZLibCompressionOptions _options = new() { CompressionLevel = level };
+    private MemoryStream _deflated = new();
+
+    /// <summary>
+    /// Compresses the fields of <c>peer.proto</c> that contain the message's frames. Returns the compressed bytes, valid until the next
+    /// call, or nothing if they save no space.
+    /// </summary>
+    public ReadOnlyMemory<byte> Deflate(FramesMessage message)
+    {
+        if (message.Size < MessageSizeMin)
+            return default;
+        if (_deflated.Capacity > KeptBytesMax)
+            _deflated = new MemoryStream();
+        _deflated.SetLength(0);
+        using (var deflate = new DeflateStream(_deflated, _options, leaveOpen: true))
+            message.WriteFramesTo(deflate);
+        ReadOnlyMemory<byte> bytes = _deflated.GetBuffer().AsMemory(0, (int)_deflated.Length);
+        return FramesMessage.SizeOfDeflated(message.Size, bytes.Length) < message.Size ? bytes : default;
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _deflated.Dispose();
+}

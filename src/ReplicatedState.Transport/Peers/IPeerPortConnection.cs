@@ -1,0 +1,14 @@
+namespace ReplicatedState.Transport.Peers;
+
+/// <summary>
+/// A connection to the port for peers and clients, which is told whether it serves a client or a member. The host sets it as a connection
+/// feature if it limits connections.
+/// </summary>
+internal interface IPeerPortConnection
+{
+    /// <summary>Reports a client's call. Returns false if clients have too many connections.</summary>
+    bool TryServeClient();
+
+    /// <summary>Reports a member whose greeting was accepted.</summary>
+    void ServeMember();
+}

@@ -1,0 +1,294 @@
+using Grpc.Core;
+using Microsoft.Extensions.Logging;
+using Polly;
+using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Transport;
+
+namespace ReplicatedState.Transport.Peers;
+
+/// <summary>
+/// The sending end of one lane to a peer. It opens the stream, sends the greeting and the queued frames, and opens the stream again when it
+/// ends.
+/// </summary>
+internal sealed partial class LaneSender : IDisposable
+{
+    private static readonly TimeSpan DelayAfterReset = TimeSpan.FromMilliseconds(20);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly LaneQueue _queue;
+    private readonly Lane _lane;
+    private readonly string _address;
+    private readonly NodeDialler _node;
+    private readonly IPeerDialler _dialler;
+    private readonly TransportSettings _options;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly ResiliencePipeline _dialling;
+    private readonly Lock _gate = new();
+    private CancellationTokenSource? _dial;
+    private int? _frameSizeMax;
+    private bool _isWaiting;
+    private bool _isRefused;
+    private volatile bool _isRenewing;
+    private string? _lastFailure;
+
+    public LaneSender(Lane lane, string address, NodeDialler node, IPeerDialler dialler, TransportSettings options, ILogger logger)
+    {
+        _lane = lane;
+        _address = address;
+        _node = node;
+        _dialler = dialler;
+        _options = options;
+        _time = options.Connections.Time;
+        _logger = logger;
+        _queue = new LaneQueue(options);
+        _dialling = Redial.Pipeline(options, _time, OnDialFailed);
+    }
+
+    /// <summary>Keeps the lane open until disposed.</summary>
+    public void Start()
+    {
+        using (DetachedFlow.Enter())
+            _ = RunAsync();
+    }
+
+    /// <summary>Queues a frame. Returns false if it was dropped.</summary>
+    public bool TrySend(FrameBuffer frame) => _queue.TryAdd(frame);
+
+    /// <summary>Ends the delay before the next attempt to open the lane, if there is one.</summary>
+    public void ResetBackoff()
+    {
+        lock (_gate)
+        {
+            if (_isWaiting)
+                _dial?.Cancel();
+        }
+    }
+
+    /// <summary>Closes the lane permanently.</summary>
+    public void Dispose()
+    {
+        _stop.Cancel();
+        _queue.Close();
+    }
+
+    private async Task RunAsync()
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            try
+            {
+                await RunOnceAsync().ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+            {
+                // Disposed.
+            }
+            catch (Exception e)
+            {
+                // A mistake in this program must not cut the node off for good.
+                LogBroken(_logger, e, _lane, _address);
+                _queue.Close();
+                _dialler.OnDisconnected(_lane);
+                await Task.Delay(_options.ReconnectDelayMax, _time, _stop.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    /// <summary>Opens the lane, and serves it until it ends.</summary>
+    private async Task RunOnceAsync()
+    {
+        using IDialledStream stream = await DialAsync().ConfigureAwait(false);
+        if (!_isRenewing)
+            LogUp(_logger, Level, _lane, _address, stream.Transport);
+        _isRenewing = false;
+        _lastFailure = null;
+        string reason = await ServeAsync(stream).ConfigureAwait(false);
+        _stop.Token.ThrowIfCancellationRequested();
+        _dialler.OnDisconnected(_lane);
+        if (_isRenewing)
+            return;
+        LogDown(_logger, Level, _lane, _address, reason);
+
+        // Without this delay, a peer that accepts a stream and closes it at once would be dialled in a tight loop.
+        await Task.Delay(_options.ReconnectDelay, _time, _stop.Token).ConfigureAwait(false);
+    }
+
+    /// <summary>Tries to open a stream until it succeeds, with increasing delays. <see cref="ResetBackoff"/> resets the delay.</summary>
+    private async Task<IDialledStream> DialAsync()
+    {
+        while (true)
+        {
+            using var dial = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            lock (_gate)
+                _dial = dial;
+            try
+            {
+                return await _dialling.ExecuteAsync(
+                    static async (lane, cancellation) => await lane.OpenAsync(cancellation).ConfigureAwait(false),
+                    this,
+                    dial.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (dial.IsCancellationRequested && !_stop.IsCancellationRequested)
+            {
+                // ResetBackoff ended the delay.
+            }
+            finally
+            {
+                lock (_gate)
+                    _dial = null;
+            }
+
+            // Without this delay, two nodes that refuse each other's greetings could end each other's backoff in a tight loop.
+            await Task.Delay(DelayAfterReset, _time, _stop.Token).ConfigureAwait(false);
+        }
+    }
+
+    private void SetWaiting(bool isWaiting)
+    {
+        lock (_gate)
+            _isWaiting = isWaiting;
+    }
+
+    private async ValueTask<IDialledStream> OpenAsync(CancellationToken cancellation)
+    {
+        SetWaiting(false);
+        _isRefused = false;
+
+        var headers = new Metadata();
+        _options.Security?.AddProof(headers);
+        var hello = new FramesMessage();
+        FrameBuffer frame = FrameBuffer.Rent();
+        _dialler.WriteHello(_lane, frame);
+        hello.Add(frame);
+        IDialledStream stream = await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
+        hello.Clear();
+        try
+        {
+            var welcome = new Welcome();
+            if (!await stream.ReadAsync(welcome, cancellation).ConfigureAwait(false))
+                throw new WireFormatException("The peer closed the stream without answering the greeting.");
+            PeerProof? proof = _options.Security?.Check(stream.CertificateNames, stream.Headers);
+
+            // Open the queue before calling OnWelcome, which may send frames at once.
+            _frameSizeMax = welcome.FrameSizeMax;
+            _queue.Open(_frameSizeMax ?? _options.MaxMessageSize);
+            _isRefused = !_dialler.OnWelcome(_lane, welcome.Frame, proof);
+            return _isRefused ? throw new WireFormatException("This node refused the peer's answer to the greeting.") : stream;
+        }
+        catch
+        {
+            _queue.Close();
+            stream.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<string> ServeAsync(IDialledStream stream)
+    {
+        // At the connection's maximum age the lane sends what is queued, ends the stream, and opens the next one at once.
+        using ITimer renewal = _time.CreateTimer(
+            static lane => ((LaneSender)lane!).Renew(),
+            this,
+            ConnectionAge.Draw(_options.Connections.MaxAge),
+            Timeout.InfiniteTimeSpan);
+        Task<string?> writing = WriteAsync(stream);
+        string reason = "the peer ended the stream";
+        try
+        {
+            await StreamDrain.RunAsync(stream, _stop.Token).ConfigureAwait(false); // the peer sends nothing after the welcome
+        }
+        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        {
+            reason = ConnectionFailure.Reason(e);
+        }
+
+        _queue.Close();
+        stream.Dispose();
+        return await writing.ConfigureAwait(false) ?? reason;
+    }
+
+    private void Renew()
+    {
+        _isRenewing = true;
+        _queue.Finish();
+    }
+
+    /// <summary>Writes until the queue is closed or the stream fails. Returns the reason of the failure, or null.</summary>
+    private async Task<string?> WriteAsync(IDialledStream writer)
+    {
+        var message = new FramesMessage();
+
+        // The control lane isn't compressed, because elections and leases wait for its messages.
+        using FrameDeflater? deflater = _options.CompressionLevel is { } level && _lane != Lane.Control ? new FrameDeflater(level) : null;
+        try
+        {
+            while (_queue.TryFill(message, out bool isClosed) || !isClosed)
+            {
+                if (message.Size == 0)
+                {
+                    await _queue.WaitAsync().ConfigureAwait(false);
+                }
+                else if (_frameSizeMax is { } frameSizeMax && message.IsLargerThan(frameSizeMax))
+                {
+                    while (message.MoveToNextPart(frameSizeMax))
+                        await writer.WriteAsync(message).ConfigureAwait(false);
+                }
+                else
+                {
+                    if (deflater is not null)
+                        message.Deflate(deflater);
+                    await writer.WriteAsync(message).ConfigureAwait(false);
+                }
+
+                message.Clear();
+            }
+
+            if (_isRenewing)
+                await writer.CompleteAsync().ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        {
+            // A write can notice the end of a connection before gRPC does, and then throws an HTTP exception.
+            message.Clear();
+            return ConnectionFailure.Reason(e);
+        }
+    }
+
+    private void OnDialFailed(Exception failure)
+    {
+        SetWaiting(true);
+        string reason = ConnectionFailure.Reason(failure);
+        if (!_isRefused)
+            _dialler.OnNotOpened(_lane, reason);
+        if (reason == _lastFailure)
+            return;
+        _lastFailure = reason;
+        LogNotUp(_logger, Level, _lane, _address, reason);
+    }
+
+    /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
+    private LogLevel Level => _lane == Lane.Control ? LogLevel.Information : LogLevel.Debug;
+
+    [LoggerMessage(EventId = 60, Message = "The {Lane} lane to {Address} is up ({Transport}).")]
+    private static partial void LogUp(ILogger logger, LogLevel level, Lane lane, string address, string transport);
+
+    [LoggerMessage(EventId = 61, Message = "The {Lane} lane to {Address} is down: {Reason}")]
+    private static partial void LogDown(ILogger logger, LogLevel level, Lane lane, string address, string reason);
+
+    [LoggerMessage(
+        EventId = 62,
+        Message = "The {Lane} lane to {Address} can't be opened. "
+            + "The node keeps trying, and logs the next failure only if its reason differs. Reason: {Reason}")]
+    private static partial void LogNotUp(ILogger logger, LogLevel level, Lane lane, string address, string reason);
+
+    [LoggerMessage(
+        63,
+        LogLevel.Error,
+        "The {Lane} lane to {Address} was closed by an unexpected error, and is opened again. Report the error.")]
+    private static partial void LogBroken(ILogger logger, Exception error, Lane lane, string address);
+}

@@ -1,0 +1,57 @@
+using System.Net;
+using Grpc.Core;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Tcp;
+
+namespace ReplicatedState.Transport.Tcp;
+
+/// <summary>The node's end of a connection of the TCP transport.</summary>
+internal sealed class TcpAcceptedStream(ConnectionContext connection, ConnectionSettings settings)
+    : TcpMessageStream(connection.Transport.Input, connection.Transport.Output, settings), IAcceptedStream
+{
+    /// <summary>How long the last frame may wait for a dialler that doesn't read.</summary>
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(1);
+    private bool _hasSentHeaders;
+
+    public string Peer => connection.RemoteEndPoint?.ToString() ?? "";
+
+    public HttpContext Request => field ??= Describe();
+
+    public Task WriteHeadersAsync(Metadata headers)
+    {
+        _hasSentHeaders = true;
+        Metadata all = [.. headers, .. Request.Response.Headers.Select(static header => new Metadata.Entry(header.Key, header.Value!))];
+        return WriteControlAsync(TcpFrameKind.Headers, TcpProtocol.Encode(all), CancellationToken.None);
+    }
+
+    /// <summary>Tells the dialler why the stream ends, if it still listens. The server closes the connection afterwards.</summary>
+    public async Task EndAsync(Status status)
+    {
+        await using ITimer timeout = TimeProvider.System.CreateTimer(_ => Abort(), null, EndTimeout, Timeout.InfiniteTimeSpan);
+        if (!_hasSentHeaders)
+            await WriteHeadersAsync([]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await WriteControlAsync(TcpFrameKind.End, TcpProtocol.Encode(status), CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await StopWritingAsync().ConfigureAwait(false);
+    }
+
+    protected override void Abort() => connection.Abort();
+
+    /// <summary>Presents connection and headers as a request, so that one guard decides about gRPC and TCP.</summary>
+    private DefaultHttpContext Describe()
+    {
+        var features = new FeatureCollection(connection.Features);
+        features.Set<IHttpRequestFeature>(new HttpRequestFeature { Path = Headers.GetValue(TcpProtocol.PathHeader) ?? "" });
+        features.Set<IHttpResponseFeature>(new HttpResponseFeature());
+        var request = new DefaultHttpContext(features) { RequestAborted = connection.ConnectionClosed };
+        request.Connection.LocalIpAddress = (connection.LocalEndPoint as IPEndPoint)?.Address;
+        if (connection.RemoteEndPoint is IPEndPoint remote)
+            (request.Connection.RemoteIpAddress, request.Connection.RemotePort) = (remote.Address, remote.Port);
+        foreach (Metadata.Entry header in Headers)
+            request.Request.Headers.Append(header.Key, header.Value);
+        return request;
+    }
+}

@@ -1,0 +1,40 @@
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Transport.Peers;
+
+namespace ReplicatedState.Transport;
+
+/// <summary>The settings of a node's lanes and client streams, on every transport.</summary>
+internal sealed record TransportSettings
+{
+    private const int FrameSizeLeast = 256 * 1024 * 1024;
+
+    /// <summary>The largest command, query or result of a client, in bytes.</summary>
+    public required int MaxMessageSize { get; init; }
+
+    /// <summary>
+    /// The largest frame between nodes. It doesn't depend on a lower <see cref="MaxMessageSize"/>, because entries that are in the log
+    /// already must be replicated.
+    /// </summary>
+    public int FrameSizeMax => Math.Max(MaxMessageSize, FrameSizeLeast);
+
+    /// <summary>How long the other end may take to send or answer a greeting.</summary>
+    public required TimeSpan Timeout { get; init; }
+
+    /// <summary>Whether the control and bulk lanes share a connection, where the transport can do that.</summary>
+    public required bool EnableMultiplexing { get; init; }
+
+    /// <summary>The zlib level of the bulk and snapshot lanes; null for no compression.</summary>
+    public required int? CompressionLevel { get; init; }
+
+    public required TimeSpan ReconnectDelay { get; init; }
+
+    public required TimeSpan ReconnectDelayMax { get; init; }
+
+    public required int LaneQueueBytesMax { get; init; }
+
+    public required int CallsPerStreamMax { get; init; }
+
+    public required IPeerSecurity? Security { get; init; }
+
+    public required ConnectionSettings Connections { get; init; }
+}

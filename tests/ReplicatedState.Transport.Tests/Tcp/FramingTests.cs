@@ -1,0 +1,104 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Text;
+using Microsoft.Extensions.Time.Testing;
+using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Tcp;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests.Tcp;
+
+/// <summary>The bytes of the TCP transport, and its pings.</summary>
+public sealed class FramingTests
+{
+    private static readonly PipeOptions Inline = new(readerScheduler: PipeScheduler.Inline, useSynchronizationContext: false);
+
+    [Fact]
+    public void A_frame_is_length_checksum_kind_and_body() => Assert.Equal(
+        [3, 0, 0, 0, .. BitConverter.GetBytes(Crc32C.Of([2, 7, 8, 9])), 2, 7, 8, 9], Encode(TcpFrameKind.Message, [7, 8, 9]));
+
+    [Fact]
+    public void No_truncated_frame_and_none_with_a_flipped_bit_is_delivered()
+    {
+        byte[] frame = Encode(TcpFrameKind.Message, Frame.Content(1, 40));
+        Assert.True(IsRead(frame));
+        for (int bit = 0; bit < frame.Length * 8; bit++)
+        {
+            byte[] damaged = [.. frame, .. new byte[1000]];
+            damaged[bit / 8] ^= (byte)(1 << (bit % 8));
+            Assert.Throws<InvalidDataException>(() => IsRead(damaged));
+            Assert.False(IsRead(frame[..(bit / 8)]));
+        }
+
+        static bool IsRead(byte[] bytes) => TcpProtocol.TryRead(new ReadOnlySequence<byte>(bytes), 1000, out _, out _);
+    }
+
+    [Theory]
+    [InlineData("/replicatedstate.client.v1.StateMachines/Call", "at most 4195328")]
+    [InlineData("/replicatedstate.peer.v1.Peer/Bulk", "at most 4194310")]
+    [InlineData("/Replicatedstate.peer.v1.Peer/Bulk", "no stream of that name")]
+    [InlineData("no path", "no stream of that name")]
+    [InlineData(null, "at most 0")]
+    public async Task A_message_is_refused_by_its_announced_length_or_by_its_stream(string? path, string reason)
+    {
+        await using NodeHost host = await NodeHost.StartAsync(isTcp: true);
+        host.Transport.Start(new RecordingReceiver());
+        using var client = new TcpClient("127.0.0.1", host.Port);
+        byte[] headers = path is null ? [] : Encode(TcpFrameKind.Headers, TcpProtocol.Encode([new("path", path)]).Bytes.ToArray());
+
+        await client.GetStream().WriteAsync((byte[])[.. TcpProtocol.Preface, .. headers, 255, 255, 255, 255, 0, 0, 0, 0, 2]);
+
+        using var answer = new StreamReader(client.GetStream(), Encoding.Latin1);
+        Assert.Contains(reason, await answer.ReadToEndAsync().WaitAsync(Wait.Limit), StringComparison.Ordinal);
+        Assert.DoesNotContain(host.Log.Lines, static line => line.Level >= Microsoft.Extensions.Logging.LogLevel.Error);
+    }
+
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    public async Task Keep_alive_closes_only_a_connection_whose_pings_stay_unanswered(bool keepAlive, bool isAnswered, bool isClosed)
+    {
+        var time = new FakeTimeProvider();
+        Pipe there = new(Inline), back = new(Inline);
+        using var near = new PipeEnd(back, there, new() { KeepAlive = keepAlive, TimeProvider = time });
+        using var far = new PipeEnd(there, back, new() { KeepAlive = false });
+        await back.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
+        await near.ReadHeadersAsync(default);
+        Task reading = StreamDrain.RunAsync(near, default);
+        if (isAnswered)
+            _ = StreamDrain.RunAsync(far, default);
+
+        time.Advance(TimeSpan.FromSeconds(5));
+        Assert.False(near.IsAborted);
+        time.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.Equal(isClosed, near.IsAborted);
+        if (isClosed)
+            Assert.Equal("the node didn't answer in time", ConnectionFailure.Reason(await Assert.ThrowsAsync<IOException>(() => reading)));
+    }
+
+    private static byte[] Encode(TcpFrameKind kind, byte[] body)
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+        using WireMessage message = WireMessage.Copy(new ReadOnlySequence<byte>(body));
+        TcpProtocol.Write(bytes, kind, message);
+        return bytes.WrittenSpan.ToArray();
+    }
+
+    private sealed class PipeEnd(Pipe input, Pipe output, ReplicatedStateClientOptions options)
+        : TcpMessageStream(input.Reader, output.Writer, options.Connections)
+    {
+        public bool IsAborted { get; private set; }
+
+        protected override void Abort()
+        {
+            IsAborted = true;
+            input.Writer.Complete();
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Client;
+using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests.Tcp;
+
+/// <summary>How peers and clients find the transport of a node.</summary>
+public sealed class TcpUpgradeTests
+{
+    [Fact]
+    public async Task Peers_and_clients_follow_a_node_that_restarts_with_another_transport()
+    {
+        await using NodeHost dialling = await NodeHost.StartAsync();
+        NodeHost placeholder = await NodeHost.StartAsync();
+        await placeholder.DisposeAsync();
+        using IPeerLink link = dialling.Transport.Connect(placeholder.Address, new RecordingDialler());
+        using var loggers = new LoggerFactory([dialling.Log]);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { placeholder.Address } }, loggers);
+
+        foreach ((string transport, int time) in new[] { ("gRPC", 1), ("TCP", 1), ("gRPC", 2) })
+        {
+            await using NodeHost node = await NodeHost.StartAsync(ScriptedNode.Echo(), port: placeholder.Port, isTcp: transport == "TCP");
+            node.Transport.Start(new RecordingReceiver());
+            using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([7]), default, default);
+
+            Assert.Equal([7], reply.Bytes.ToArray());
+            await dialling.LoggedAsync($"is open ({transport})", time);
+            await dialling.LoggedAsync($"is up ({transport})", 3 * time);
+        }
+    }
+
+    [Fact]
+    public async Task Lanes_use_gRPC_with_a_warning_where_only_HTTP2_reaches_a_node_that_announces_TCP()
+    {
+        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.AnnouncesTcp = true, isTcp: false);
+
+        await pair.Host.LoggedAsync("announces TCP and is reached only over gRPC");
+    }
+
+    [Fact]
+    public async Task The_frameworks_TLS_options_apply_and_only_the_TCP_connections_stay_open()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 certificate = new CertificateRequest("CN=node", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        int open = 0;
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: options => options.Tls = new SslClientAuthenticationOptions
+            {
+                RemoteCertificateValidationCallback = (_, presented, _, _) => certificate.Equals(presented),
+            },
+            isTcp: true,
+            listen: endpoint => endpoint.UseHttps(certificate).Use(next => async connection =>
+            {
+                Interlocked.Increment(ref open);
+                await next(connection);
+                Interlocked.Decrement(ref open);
+            }));
+        host.Transport.Start(new RecordingReceiver());
+
+        using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
+
+        await host.LoggedAsync("is up (TCP)", times: 3);
+        await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "one connection for each lane is left");
+    }
+}
