@@ -23,7 +23,7 @@ namespace ReplicatedState.Runtime;
 /// <summary>The parts of a node that was started: what they are given, and the order in which they begin and end.</summary>
 internal sealed class NodeParts
 {
-    private const long SlabBytesKept = 64L * 1024 * 1024;
+    private const long SlabBytesKept = 16L * 1024 * 1024;
     private readonly NodeServices _services;
     private readonly DataDirectory _directory;
     private readonly ILogStore _store;

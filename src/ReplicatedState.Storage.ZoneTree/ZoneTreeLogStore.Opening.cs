@@ -91,7 +91,8 @@ public sealed partial class ZoneTreeLogStore
         tree.WriteAheadLogOptions.SyncCompressedModeOptions.EnableTailWriterJob = false;
         tree.DiskSegmentOptions.CompressionMethod = CompressionMethod.None;
         tree.DiskSegmentOptions.CompressionLevel = 0;
-        tree.DiskSegmentOptions.CompressionBlockSize = 1024 * 1024;
+        // Below the large object heap, which only a full collection frees. Each file records its own block size.
+        tree.DiskSegmentOptions.CompressionBlockSize = 64 * 1024;
     }
 
     /// <summary>Reads the store's own rows: the groups, and where their logs begin.</summary>

@@ -5,23 +5,23 @@ public sealed record ZoneTreeLogStoreOptions
 {
     /// <summary>
     /// The bytes of records in the writable memory segment at which it is frozen. Records that aren't merged yet are read again at every
-    /// start: 64 MiB take about a quarter of a second. Default: 32 MiB.
+    /// start: 64 MiB take about a quarter of a second. Default: 8 MiB.
     /// </summary>
-    public long SegmentBytes { get; init; } = 32L * 1024 * 1024;
+    public long SegmentBytes { get; init; } = 8L * 1024 * 1024;
 
     /// <summary>
-    /// The bytes of frozen segments at which they are merged to disk, even if no compaction has deleted their entries. Default: 256 MiB.
+    /// The bytes of frozen segments at which they are merged to disk, even if no compaction has deleted their entries. Default: 64 MiB.
     /// </summary>
-    public long FrozenBytesMax { get; init; } = 256L * 1024 * 1024;
+    public long FrozenBytesMax { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>The size in bytes at which the journal starts a new file. Default: 64 MiB.</summary>
     public long JournalFileBytes { get; init; } = 64L * 1024 * 1024;
 
     /// <summary>
     /// How many bytes of zeros are written ahead of the journal's data. So a sync finds the file's size unchanged, and the file system
-    /// needn't commit its own journal. Default: 4 MiB.
+    /// needn't commit its own journal. Default: 1 MiB.
     /// </summary>
-    public int ZeroFillBytes { get; init; } = 4 * 1024 * 1024;
+    public int ZeroFillBytes { get; init; } = 1024 * 1024;
 
     /// <summary>The largest block of the journal in bytes. This is also the size of its mapped tail. Default: 256 KiB.</summary>
     public int BlockBytes { get; init; } = 256 * 1024;

@@ -28,8 +28,8 @@ public sealed class StorageSection
     /// </summary>
     public bool CompactOnStart { get; set; }
 
-    /// <summary>The bytes of entries in the store's writable memory segment at which it is frozen. Default: 32 MiB.</summary>
-    public long MemTableSize { get; set; } = 32L * 1024 * 1024;
+    /// <summary>The bytes of entries in the store's writable memory segment at which it is frozen. Default: 8 MiB.</summary>
+    public long MemTableSize { get; set; } = 8L * 1024 * 1024;
 
     /// <summary>
     /// How many segments of that size stay in memory. Beyond that, they are merged to disk, even if no snapshot has made their entries

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Memory;
 /// </remarks>
 internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
 {
-    private const int SmallestShift = 12;
+    private const int SmallestShift = 9;
     private const int LargestShift = 20;
     private readonly Lock _gate = new();
     private readonly Stack<PayloadSlab>[] _bySize = [.. Enumerable.Range(0, LargestShift - SmallestShift + 1)
