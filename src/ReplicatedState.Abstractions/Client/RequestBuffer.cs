@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 
 namespace ReplicatedState;
 
@@ -9,8 +8,6 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
     private const int InitialSize = 512;
     private const int KeptSizeMax = 64 * 1024;
     private const int PooledMax = 1024;
-    private static readonly ConcurrentQueue<RequestBuffer> Pool = new();
-    private static int _pooled;
     private byte[] _bytes = new byte[InitialSize];
     private int _written;
     private bool _rented;
@@ -25,10 +22,7 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
     /// <summary>Takes an empty buffer from the pool.</summary>
     public static RequestBuffer Rent()
     {
-        if (Pool.TryDequeue(out RequestBuffer? buffer))
-            Interlocked.Decrement(ref _pooled);
-        else
-            buffer = new RequestBuffer();
+        RequestBuffer buffer = ObjectPool<RequestBuffer>.Take() ?? new RequestBuffer();
         buffer._written = 0;
         buffer._rented = true;
         return buffer;
@@ -62,10 +56,9 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
         if (!_rented)
             return;
         _rented = false;
-        if (_bytes.Length > KeptSizeMax || Volatile.Read(ref _pooled) >= PooledMax)
+        if (_bytes.Length > KeptSizeMax)
             return;
-        Interlocked.Increment(ref _pooled);
-        Pool.Enqueue(this);
+        ObjectPool<RequestBuffer>.Return(this, PooledMax);
     }
 
     private void EnsureRoom(int sizeHint)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Threading.Tasks.Sources;
 
 namespace ReplicatedState.Client;
@@ -13,8 +12,6 @@ namespace ReplicatedState.Client;
 public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolWorkItem
 {
     private const int PooledMax = 8192;
-    private static readonly ConcurrentQueue<PendingReply> Pool = new();
-    private static int _pooled;
     private ManualResetValueTaskSourceCore<EndpointReply> _core;
     private EndpointReply _reply;
     private OperationCanceledException? _cancelled;
@@ -39,14 +36,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     internal bool IsWatch { get; set; }
 
     /// <summary>Takes an unsettled object from the pool. It returns to the pool by itself after it was settled and awaited.</summary>
-    public static PendingReply Rent()
-    {
-        if (Pool.TryDequeue(out PendingReply? pending))
-            Interlocked.Decrement(ref _pooled);
-        else
-            pending = new PendingReply();
-        return pending;
-    }
+    public static PendingReply Rent() => ObjectPool<PendingReply>.Take() ?? new PendingReply();
 
     /// <summary>The task for the caller. Await it exactly once.</summary>
     public ValueTask<EndpointReply> Task => new(this, _core.Version);
@@ -114,7 +104,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
 
     private void Recycle()
     {
-        if (_kept || Volatile.Read(ref _pooled) >= PooledMax)
+        if (_kept)
             return;
         _core.Reset();
         _reply = default;
@@ -123,7 +113,6 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         _watched = false;
         Owner = null;
         Deadline = long.MaxValue;
-        Interlocked.Increment(ref _pooled);
-        Pool.Enqueue(this);
+        ObjectPool<PendingReply>.Return(this, PooledMax);
     }
 }

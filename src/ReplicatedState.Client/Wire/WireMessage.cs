@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 
 namespace ReplicatedState.Client.Wire;
 
@@ -7,8 +6,6 @@ namespace ReplicatedState.Client.Wire;
 internal sealed class WireMessage : IOutgoingMessage, IDisposable
 {
     private const int PooledMax = 1024;
-    private static readonly ConcurrentQueue<WireMessage> Pool = new();
-    private static int _pooled;
     private byte[] _bytes = [];
     private int _length;
 
@@ -34,10 +31,7 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     /// <summary>Rents an empty message with a capacity of at least that many bytes.</summary>
     public static WireMessage Rent(int capacity)
     {
-        if (Pool.TryDequeue(out WireMessage? message))
-            Interlocked.Decrement(ref _pooled);
-        else
-            message = new WireMessage();
+        WireMessage message = ObjectPool<WireMessage>.Take() ?? new WireMessage();
         message._bytes = ArrayPool<byte>.Shared.Rent(capacity);
         message._length = 0;
         message.Items = 0;
@@ -80,9 +74,6 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
         if (bytes.Length == 0)
             return;
         ArrayPool<byte>.Shared.Return(bytes);
-        if (Volatile.Read(ref _pooled) >= PooledMax)
-            return;
-        Interlocked.Increment(ref _pooled);
-        Pool.Enqueue(this);
+        ObjectPool<WireMessage>.Return(this, PooledMax);
     }
 }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 
 namespace ReplicatedState.Runtime.Transport;
 
@@ -8,8 +7,6 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int KeptSizeMax = 512 * 1024;
     private const int PooledMax = 256;
-    private static readonly ConcurrentQueue<FrameBuffer> Pool = new();
-    private static int _pooled;
     private byte[] _bytes = new byte[4096];
     private int _rented;
 
@@ -29,10 +26,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     /// <summary>Takes an empty frame from the pool.</summary>
     public static FrameBuffer Rent()
     {
-        if (Pool.TryDequeue(out FrameBuffer? frame))
-            Interlocked.Decrement(ref _pooled);
-        else
-            frame = new FrameBuffer();
+        FrameBuffer frame = ObjectPool<FrameBuffer>.Take() ?? new FrameBuffer();
         frame.Length = 0;
         frame._rented = 1;
         return frame;
@@ -65,10 +59,9 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     {
         if (Interlocked.Exchange(ref _rented, 0) == 0)
             return;
-        if (_bytes.Length > KeptSizeMax || Volatile.Read(ref _pooled) >= PooledMax)
+        if (_bytes.Length > KeptSizeMax)
             return;
-        Interlocked.Increment(ref _pooled);
-        Pool.Enqueue(this);
+        ObjectPool<FrameBuffer>.Return(this, PooledMax);
     }
 
     private void EnsureRoom(int sizeHint)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
@@ -9,8 +8,6 @@ namespace ReplicatedState.Transport.Clients;
 internal sealed class StreamCall : ClientCall
 {
     private const int PooledMax = 16 * 1024;
-    private static readonly ConcurrentQueue<StreamCall> Pool = new();
-    private static int _pooled;
 
     private StreamCall()
     {
@@ -28,10 +25,7 @@ internal sealed class StreamCall : ClientCall
     /// <summary>Creates a call from a received message in a slab.</summary>
     public static StreamCall Read(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {
-        if (Pool.TryDequeue(out StreamCall? call))
-            Interlocked.Decrement(ref _pooled);
-        else
-            call = new StreamCall();
+        StreamCall call = ObjectPool<StreamCall>.Take() ?? new StreamCall();
         call.Id = fields.Id;
         call.Fill(fields, slab, offset);
         return call;
@@ -57,9 +51,6 @@ internal sealed class StreamCall : ClientCall
         DeadlineMs = long.MaxValue;
         Next = null;
         Replies = null;
-        if (Volatile.Read(ref _pooled) >= PooledMax)
-            return;
-        Interlocked.Increment(ref _pooled);
-        Pool.Enqueue(this);
+        ObjectPool<StreamCall>.Return(this, PooledMax);
     }
 }
