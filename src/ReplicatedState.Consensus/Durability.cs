@@ -25,7 +25,7 @@ public sealed partial class RaftCore
     /// <summary>Whether <see cref="TakeEffects"/> has any effects to return.</summary>
     public bool HasEffects =>
         !_halted
-        && (!_out.IsEmpty || _log.HasPending || IsHardStateDirty || _readRoundDue
+        && (!_out.IsEmpty || _log.HasPending || IsHardStateDirty || IsReadRoundDue
             || ApplyLimit > _applyHanded || _reportedSoftState != new SoftState(_role, _term, _leader));
 
     private bool IsHardStateDirty => _handedHardState.Term != _term || _handedHardState.Vote != _vote;
@@ -42,7 +42,7 @@ public sealed partial class RaftCore
         into.Clear();
         if (_halted)
             return;
-        if (_readRoundDue)
+        if (IsReadRoundDue)
             BroadcastReadRound();
         if (_log.HasPending || IsHardStateDirty)
             CurrentPersist();

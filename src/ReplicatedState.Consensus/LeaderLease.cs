@@ -28,10 +28,13 @@ public sealed partial class RaftCore
     /// Always false where leases are off, before the first entry of the term is committed, during a leadership transfer, and for the rest
     /// of the term after this leader has sent <see cref="MessageKind.TimeoutNow"/>.
     /// </remarks>
-    public bool HoldsLease =>
-        LeasesOn && !_halted && _role == RaftRole.Leader && _transferTarget.IsNone && !_hasSentTimeoutNow
-        && HasCommittedInTerm
-        && JointQuorum.Reached(Members, new PromiseEnds(this)) > (ulong)Math.Max(0, Clock.MonotonicMs);
+    public bool HoldsLease => LeaseEndMs > Math.Max(0, Clock.MonotonicMs);
+
+    /// <summary>When the lease ends by the monotonic clock; 0 without one. Every call into the core may end it earlier.</summary>
+    public long LeaseEndMs =>
+        LeasesOn && !_halted && _role == RaftRole.Leader && _transferTarget.IsNone && !_hasSentTimeoutNow && HasCommittedInTerm
+            ? (long)Math.Min(JointQuorum.Reached(Members, new PromiseEnds(this)), long.MaxValue)
+            : 0;
 
     /// <summary>Whether the answer to a read may be sent. Call it after the query has run, with a newer <see cref="Clock"/>.</summary>
     /// <remarks>

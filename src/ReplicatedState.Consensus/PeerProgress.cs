@@ -23,4 +23,7 @@ public readonly record struct PeerProgress(
 {
     /// <summary>Whether the member holds less than it acknowledged in this term. Then it counts in no quorum.</summary>
     public bool HasLostEntries { get; init; }
+
+    /// <summary>The last <see cref="Message.ReadRound"/> that the member has answered.</summary>
+    public ulong ConfirmedRound { get; init; }
 }

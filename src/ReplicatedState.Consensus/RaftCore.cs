@@ -125,6 +125,7 @@ public sealed partial class RaftCore
             p.Id == _config.Self ? Clock.WallMs : LogClock.Estimate(p.ReportedClock, Clock))
         {
             HasLostEntries = p.HasLostEntries,
+            ConfirmedRound = p.ConfirmedRound,
         };
     }
 

@@ -3,13 +3,13 @@ namespace ReplicatedState.Consensus;
 // Dissertation 6.4. When a read arrives, the leader notes its commit index. A quorum must then answer a heartbeat that was sent later,
 // which proves that the leader still led when the read arrived. The read is linearizable on any state that has applied the noted index.
 // Rounds of heartbeats are numbered within a term, so that a late or duplicate answer never confirms a newer read.
+// One round is under way at a time, and the reads that arrive meanwhile share the next. Regular heartbeats repeat a lost round.
 public sealed partial class RaftCore
 {
     private readonly Queue<PendingRead> _pendingReads = new();
     private readonly Queue<ReadContext> _waitingReads = new();
     private readonly Queue<ForwardedRead> _forwardedReads = new();
     private ulong _readRound;
-    private bool _readRoundDue;
     private ulong _ticks;
 
     /// <summary>
@@ -40,6 +40,11 @@ public sealed partial class RaftCore
         Send(new Message { Kind = MessageKind.ReadIndex, To = _leader, Read = context, ByLease = mode == ReadMode.Lease });
     }
 
+    /// <summary>Whether this leader waits for the answers to a round. A read that is requested meanwhile waits for them too.</summary>
+    public bool IsConfirmingReads => _pendingReads.TryPeek(out PendingRead oldest) && oldest.Round <= _readRound;
+
+    private bool IsReadRoundDue => _role == RaftRole.Leader && _pendingReads.Count > 0 && !IsConfirmingReads;
+
     private bool HasCommittedInTerm => _log.TryTermAt(_commit, out ulong term) && term == _term;
 
     private void AcceptRead(in ReadContext context, ReadMode mode)
@@ -65,13 +70,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        if (!_readRoundDue)
-        {
-            _readRound++;
-            _readRoundDue = true;
-        }
-
-        _pendingReads.Enqueue(new PendingRead(context, _commit, _readRound, Clock.MonotonicMs));
+        _pendingReads.Enqueue(new PendingRead(context, _commit, _readRound + 1, Clock.MonotonicMs));
     }
 
     private void StartWaitingReads()
@@ -82,12 +81,10 @@ public sealed partial class RaftCore
             AcceptRead(context, ReadMode.Linearizable);
     }
 
-    /// <summary>Sends one round of heartbeats for all reads that arrived since the last effects.</summary>
+    /// <summary>Sends one round of heartbeats for all reads that arrived since the last round began.</summary>
     private void BroadcastReadRound()
     {
-        _readRoundDue = false;
-        if (_role != RaftRole.Leader)
-            return;
+        _readRound++;
         BroadcastHeartbeat();
         ConfirmReads(); // a single voter needs no answers
     }
@@ -166,11 +163,7 @@ public sealed partial class RaftCore
         }
     }
 
-    private void StartReads()
-    {
-        _readRound = 0;
-        _readRoundDue = false;
-    }
+    private void StartReads() => _readRound = 0;
 
     /// <summary>Fails all waiting reads when leadership is lost: this node can't confirm them any more.</summary>
     private void FailReads()
@@ -179,7 +172,6 @@ public sealed partial class RaftCore
             FailRead(read.Context);
         while (_waitingReads.TryDequeue(out ReadContext context))
             FailRead(context);
-        _readRoundDue = false;
     }
 
     private void FailForwardedReads()

@@ -39,6 +39,9 @@ public sealed partial class RaftCore
             StartElection(leadershipTransfer: false);
     }
 
+    /// <summary>Makes a leader's heartbeats due at the next tick, so that those of several groups can share a frame.</summary>
+    public void AlignHeartbeats() => _heartbeatElapsed = _config.HeartbeatTicks;
+
     private void TickLeader()
     {
         _heartbeatElapsed++;
@@ -71,6 +74,7 @@ public sealed partial class RaftCore
         {
             _heartbeatElapsed = 0;
             BroadcastHeartbeat();
+            ConfirmReads(); // the voters that a round waits for may have left
         }
     }
 

@@ -55,7 +55,7 @@ internal sealed class CallIntake(NodeParts parts)
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
             Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} calls are under way on this node.");
-        else if (!replica.Parts.Incoming.TryAnswerAtOnce(request) && !replica.Shard.TryPost(ShardMail.Request(replica, request)))
+        else if (!replica.Parts.Incoming.TryAnswerAtOnce(request) && !replica.Shard.TryPost(replica, request))
             replica.Parts.Completions.Refuse(
                 request,
                 _node.IsStopped ? ReplyStatus.NodeStopped : ReplyStatus.Overloaded,

@@ -83,8 +83,13 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 return new NodeStatus(_state, null, _options.ClusterLabel, null, [], [], 0, false, 0, 0);
             NodeContext node = parts.Node;
             var groups = new List<GroupStatus>();
+            long tickedAtMs = node.Clock.MonotonicMs;
             foreach (GroupReplica replica in parts.Groups.All)
+            {
                 groups.Add(replica.Status);
+                tickedAtMs = Math.Min(tickedAtMs, replica.Parts.Status.TickedAtMs);
+            }
+
             return new NodeStatus(
                 StateOf(node),
                 node.Identity,
@@ -107,9 +112,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 LowSpaceBytes = parts.Space.LowBytes,
                 PendingWrites = parts.Storage.Waiting,
                 DiskWaitMs = parts.Storage.WritingMs,
-                StalledMs = groups.Count == 0
-                    ? 0
-                    : Math.Max(0, node.Clock.MonotonicMs - groups.Min(static group => group.WrittenAtMs) - _options.Raft.TickMs),
+                StalledMs = Math.Max(0, node.Clock.MonotonicMs - tickedAtMs - _options.Raft.TickMs),
             };
         }
     }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 
 namespace ReplicatedState.Consensus;
 
@@ -19,6 +20,9 @@ public sealed record Configuration(
 {
     /// <summary>The maximum number of members, voters and learners together.</summary>
     public const int MembersMax = 1024;
+
+    /// <summary>Leaders go through the members at every tick. A field would be copied by <c>with</c>, and be wrong in the copy.</summary>
+    private static readonly ConditionalWeakTable<Configuration, StrongBox<ImmutableArray<RaftId>>> AllMembers = [];
 
     /// <summary>Outgoing voters that become learners when the joint configuration is left.</summary>
     public ImmutableArray<RaftId> LearnersNext { get; init; } = [];
@@ -57,7 +61,8 @@ public sealed record Configuration(
     }
 
     /// <summary>All members, each once, sorted.</summary>
-    public ImmutableArray<RaftId> Members() => [.. Voters.Concat(OutgoingVoters).Concat(Learners).Distinct().Order()];
+    public ImmutableArray<RaftId> Members() => AllMembers.GetValue(this, static of =>
+        new([.. of.Voters.Concat(of.OutgoingVoters).Concat(of.Learners).Distinct().Order()])).Value;
 
     /// <inheritdoc/>
     public bool Equals(Configuration? other) =>

@@ -32,16 +32,25 @@ internal sealed class ClusterReconciler(
     private const int RepeatAfterMs = 1000;
     private long _nextMs;
 
+    /// <summary>The records that lacked no group and no change of a member, and the greetings that they were compared with.</summary>
+    private (SystemState? Cluster, int Greetings) _complete;
+
     /// <summary>Proposes the commands that the records need.</summary>
     public void Look(long nowMs)
     {
-        if (nowMs < _nextMs || replicas.Find(GroupId.System) is not { } system || system.Status.Role != RaftRole.Leader)
+        if (nowMs < _nextMs || replicas.Find(GroupId.System) is not { } system || system.LastStatus.Role != RaftRole.Leader)
             return;
         SystemState cluster = view.State;
         if (cluster.ClusterId is null)
             return;
-        bool proposed = CreateMissingGroups(system, cluster);
-        proposed |= UpdateMembers(system, cluster);
+        bool proposed = false;
+        int greetings = handshake.Changes;
+        if (!ReferenceEquals(cluster, _complete.Cluster) || greetings != _complete.Greetings)
+        {
+            proposed = CreateMissingGroups(system, cluster) | UpdateMembers(system, cluster);
+            _complete = proposed ? default : (cluster, greetings);
+        }
+
         proposed |= ForgetMembers(system, cluster);
         proposed |= ActivateVersions(system, cluster, nowMs);
         if (proposed)
@@ -88,7 +97,7 @@ internal sealed class ClusterReconciler(
     private bool ForgetMembers(GroupReplica system, SystemState cluster)
     {
         bool proposed = false;
-        foreach (Member member in cluster.Members.Values)
+        foreach ((_, Member member) in cluster.Members)
         {
             if (member.Standing != MemberStanding.Leaving || !groups.HaveAllArrived(cluster))
                 continue;

@@ -25,7 +25,7 @@ internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
         int level = Level;
         foreach (GroupReplica replica in replicas.All)
         {
-            GroupStatus status = replica.Status;
+            GroupStatus status = replica.LastStatus;
             if (status.Role != RaftRole.Leader)
                 continue;
             if (cluster.Groups.TryGetValue(replica.Description.Name, out ClusterGroup? group) && IsBehind(status, group, level))
@@ -41,7 +41,7 @@ internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
     /// The cluster's behaviour level, as far as this node has applied the system group's log. The other groups follow it, so that no
     /// release executes one of their entries with another meaning.
     /// </summary>
-    public int Level => replicas.Find(GroupId.System)?.Status.BehaviorLevel ?? BehaviorLevels.Oldest;
+    public int Level => replicas.Find(GroupId.System)?.LastStatus.BehaviorLevel ?? BehaviorLevels.Oldest;
 
     /// <summary>The level that a group gets when the cluster is at a level.</summary>
     public static int LevelFor(ClusterGroup group, int level) =>
@@ -66,5 +66,5 @@ internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
     }
 
     private bool HasArrived(GroupId group, SystemState cluster) =>
-        replicas.Find(group) is { } replica && MembershipPlan.IsReached(replica.Status.CommittedConfiguration, cluster);
+        replicas.Find(group) is { } replica && MembershipPlan.IsReached(replica.LastStatus.CommittedConfiguration, cluster);
 }

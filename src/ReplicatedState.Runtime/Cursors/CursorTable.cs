@@ -98,7 +98,9 @@ internal sealed class CursorTable(
             }
         }
 
-        foreach (Cursor cursor in late ?? [])
+        if (late is null)
+            return;
+        foreach (Cursor cursor in late)
         {
             lock (cursor)
             {

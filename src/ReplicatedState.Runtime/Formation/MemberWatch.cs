@@ -21,7 +21,7 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
     public string? Look(long nowMs)
     {
         SystemState cluster = view.State;
-        foreach (Member member in cluster.Members.Values)
+        foreach ((_, Member member) in cluster.Members)
         {
             if (member.Id == node.Identity.RaftId)
                 continue;
@@ -74,7 +74,7 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
 
     private string? WhyApart()
     {
-        if (replicas.Find(GroupId.System)?.Status.CommittedConfiguration is { } members
+        if (replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { } members
             && members.Voters.Length > 0
             && !members.IsMember(node.Identity.RaftId))
             return $"Node '{node.Options.Name}' was removed from the cluster. "

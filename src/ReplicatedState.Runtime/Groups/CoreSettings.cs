@@ -6,6 +6,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Translates a node's options, which are in milliseconds, into those of a Raft core, which are in ticks.</summary>
 internal static class CoreSettings
 {
+    public const int HeartbeatTicks = 2;
+
     /// <summary>The settings of one group's core.</summary>
     public static CoreConfig For(NodeOptions options, RaftId self, GroupId group)
     {
@@ -16,7 +18,7 @@ internal static class CoreSettings
         {
             Self = self,
             Group = group,
-            HeartbeatTicks = 2,
+            HeartbeatTicks = HeartbeatTicks,
             ElectionTicksMin = Math.Max(3, minTicks),
             ElectionTicksMax = Math.Max(Math.Max(3, minTicks), raft.ElectionTimeoutMaxMs / tickMs),
             PreVote = raft.PreVote,

@@ -60,7 +60,8 @@ internal sealed class GroupParts
         Reads = new PendingReads(node, group.Id, Completions);
         Calls = new PendingCalls(waiters, Reads, pendingWatches);
         Watches = new Watches(node, group, Machine, pendingWatches, Reads, Completions);
-        Queries = new Queries(node, group, Core, Machine, shard.Clock, Reads, Watches, services.Cursors, Completions);
+        Lease = new PublishedLease(Core, shard.Clock);
+        Queries = new Queries(node, group, Core, Machine, shard.Clock, Lease, Reads, Watches, services.Cursors, Completions);
 
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
         Loans = new MachineLoans(node, services.Scheduler, group, Core, Machine, mail);
@@ -137,7 +138,7 @@ internal sealed class GroupParts
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
-        Status = new StatusReport(
+        var report = new StatusReport(
             node,
             group,
             view,
@@ -158,6 +159,7 @@ internal sealed class GroupParts
             Elections,
             waiters,
             backlog);
+        Status = new PublishedStatus(report, Core, Completions.Statistics, shard.Turn, node);
     }
 
     public RaftCore Core { get; }
@@ -182,6 +184,8 @@ internal sealed class GroupParts
     public Proposals Proposals { get; }
 
     public PendingReads Reads { get; }
+
+    public PublishedLease Lease { get; }
 
     public Queries Queries { get; }
 
@@ -225,5 +229,5 @@ internal sealed class GroupParts
 
     public EntryTelemetry Telemetry { get; }
 
-    public StatusReport Status { get; }
+    public PublishedStatus Status { get; }
 }

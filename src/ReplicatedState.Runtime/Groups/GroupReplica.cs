@@ -11,7 +11,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// and carries out the effects of the Raft core.
 /// </summary>
 /// <remarks>
-/// Owned by its shard's thread. A turn has two halves. <see cref="Advance"/> passes events to the core, and the core's messages and writes
+/// Owned by its shard. A turn has two halves. <see cref="Advance"/> passes events to the core, and the core's messages and writes
 /// to the network and the disk. While those work, <see cref="ApplyAndAnswer"/> applies committed entries and answers calls.
 /// </remarks>
 internal sealed class GroupReplica
@@ -19,7 +19,6 @@ internal sealed class GroupReplica
     private readonly GroupServices _services;
     private readonly RaftCore _core;
     private readonly Effects _effects = new();
-    private GroupStatus? _status;
 
     /// <summary>Creates the replica. <see cref="GroupOpening"/> gives it its state.</summary>
     public GroupReplica(GroupServices services, Shard shard, ClusterGroup group, GroupLog log, PersistedState boot)
@@ -53,16 +52,14 @@ internal sealed class GroupReplica
     /// <summary>True while the group has something to do in this turn. Set by the shard.</summary>
     public bool IsTouched { get; set; }
 
-    /// <summary>The last published status. Any thread.</summary>
-    public GroupStatus Status => Volatile.Read(ref _status!);
+    /// <inheritdoc cref="PublishedStatus.Read"/>
+    public GroupStatus Status => Parts.Status.Read();
+
+    /// <inheritdoc cref="PublishedStatus.Last"/>
+    public GroupStatus LastStatus => Parts.Status.Last;
 
     /// <summary>Publishes the group's status, with the hash of the state if it was taken, and returns it.</summary>
-    public GroupStatus Publish(UInt128? stateHash = null)
-    {
-        GroupStatus status = Parts.Status.Write(stateHash);
-        Volatile.Write(ref _status, status);
-        return status;
-    }
+    public GroupStatus Publish(UInt128? stateHash = null) => Parts.Status.Write(stateHash);
 
     /// <summary>Handles a message from another member.</summary>
     public void Step(in Message message)
@@ -102,7 +99,7 @@ internal sealed class GroupReplica
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
-        Publish();
+        Parts.Status.OnTick(nowMs);
     }
 
     /// <summary>First half of a turn: passes proposals and reads to the core, and carries out its effects.</summary>
@@ -110,6 +107,7 @@ internal sealed class GroupReplica
     {
         Parts.Proposals.Propose();
         Parts.Reads.Ask(_core);
+        Parts.Lease.Publish();
         while (_core.HasEffects)
         {
             _core.TakeEffects(_effects);
@@ -239,7 +237,7 @@ internal sealed class GroupReplica
         {
             if (message is { Kind: MessageKind.HeartbeatResponse, Reject: false })
                 message.Applied = Parts.Trust.Claim();
-            Shard.Frames.Add(message);
+            Shard.Outbox.Add(message, _core);
         }
 
         if (effects.LostEntries is { } lost)

@@ -1,16 +1,13 @@
 using System.Globalization;
-using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
-using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
-using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// The actor that owns some of a node's groups. It drives their cores, sends their messages, gives the storage thread one batch per turn,
-/// and applies and answers while machines are quick.
+/// The actor that owns some of a node's groups: it takes their mail, and decides which thread runs a turn of <see cref="ShardGroups"/>.
 /// </summary>
 internal sealed class Shard : ISpinningActor
 {
@@ -22,32 +19,24 @@ internal sealed class Shard : ISpinningActor
 
     private readonly GroupServices _services;
     private readonly NodeContext _node;
-    private readonly GroupDirectory _directory;
     private readonly int _ordinal;
-    private readonly Action _handedOver;
     private readonly Action _closedDown;
-    private readonly int _tickMs;
     private readonly Mailbox<ShardMail> _mailbox = new(MailMax);
-    private readonly List<GroupReplica> _groups = [];
-    private readonly List<GroupReplica> _touched = [];
+    private readonly ShardGroups _groups;
+    private readonly Lock _turn = new();
     private IWakeHandle? _wake;
     private long _frameBytes;
-    private long _nextTickMs;
-    private long _handOverUntilMs = long.MaxValue;
     private bool _closed;
 
     public Shard(GroupServices services, GroupDirectory directory, int ordinal, Action handedOver, Action closedDown)
     {
         _services = services;
         _node = services.Node;
-        _directory = directory;
         _ordinal = ordinal;
-        _handedOver = handedOver;
         _closedDown = closedDown;
-        _tickMs = _node.Options.Raft.TickMs;
-        _nextTickMs = _node.Clock.MonotonicMs + _tickMs;
-        Clock = new ShardClock(_node.Clock, _tickMs);
-        Frames = services.Sender.NewAssembler();
+        Clock = new ShardClock(_node.Clock, _node.Options.Raft.TickMs);
+        _groups = new ShardGroups(services, this, directory, handedOver);
+        Outbox = new ShardOutbox(services.Sender.NewAssembler());
     }
 
     /// <inheritdoc/>
@@ -60,10 +49,16 @@ internal sealed class Shard : ISpinningActor
     public ShardClock Clock { get; }
 
     /// <summary>Collects the groups' messages of this turn.</summary>
-    public FrameAssembler Frames { get; }
+    public ShardOutbox Outbox { get; }
 
     /// <summary>True if a group has posted mail to the storage thread in this turn.</summary>
     public bool HasPosted { get; set; }
+
+    /// <inheritdoc cref="Mailbox{T}.HasItems"/>
+    public bool HasMail => _mailbox.HasItems;
+
+    /// <summary>Held during a turn. Whatever is owned by the shard belongs to the thread that holds it.</summary>
+    public Lock Turn => _turn;
 
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
@@ -88,6 +83,17 @@ internal sealed class Shard : ISpinningActor
         return true;
     }
 
+    /// <summary>Posts a call; false if too much is waiting. The shard sleeps on if the call has to wait for other mail anyway.</summary>
+    public bool TryPost(GroupReplica group, NodeRequest request)
+    {
+        Awaited first = IncomingCalls.AwaitedBy(request); // once posted, the object may belong to another call
+        if (!_mailbox.TryPost(ShardMail.Request(group, request)))
+            return false;
+        if (!group.Parts.Incoming.Awaits(first))
+            _wake?.Wake();
+        return true;
+    }
+
     /// <summary>Posts a frame; false if the shard can't keep up.</summary>
     public bool TryPost(InboundFrame frame)
     {
@@ -95,10 +101,22 @@ internal sealed class Shard : ISpinningActor
         long waiting = Interlocked.Add(ref _frameBytes, bytes);
 
         // A frame that alone exceeds the limit is taken when nothing else waits. Otherwise its sender would repeat it for ever.
-        if ((waiting <= FrameBytesMax || waiting == bytes) && TryPost(ShardMail.Frame(frame)))
+        if ((waiting <= FrameBytesMax || waiting == bytes) && _mailbox.TryPost(ShardMail.Frame(frame)))
+        {
+            if (!TryTurnHere())
+                _wake?.Wake();
             return true;
+        }
+
         Interlocked.Add(ref _frameBytes, -bytes);
         return false;
+    }
+
+    /// <summary>Releases a frame that was handled.</summary>
+    public void Release(InboundFrame frame)
+    {
+        Interlocked.Add(ref _frameBytes, -frame.Bytes);
+        frame.Release();
     }
 
     /// <summary>Wakes the shard, to see that the node has stopped.</summary>
@@ -109,248 +127,60 @@ internal sealed class Shard : ISpinningActor
     {
         if (_closed)
             return false;
-        try
+
+        // Commands run on this thread, and their results must not depend on the host's culture.
+        if (!ReferenceEquals(CultureInfo.CurrentCulture, CultureInfo.InvariantCulture))
+            CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+        lock (_turn)
         {
             if (!_node.IsStopped)
-                return Turn();
-        }
-        catch (Exception failure)
-        {
-            _node.Fail(
-                $"A shard failed, so the node stops: {failure.Message} Report this with the log. A restart replays the durable entries.",
-                failure);
+            {
+                ReadOnlySpan<ShardMail> mails = _mailbox.Drain();
+                bool hasMore = TurnOrFail(mails, isOwnThread: true);
+                if (!_node.IsStopped)
+                    return hasMore || !mails.IsEmpty;
+            }
         }
 
         Close();
         return false;
     }
 
-    private bool Turn()
-    {
-        // Commands run on this thread, and their results must not depend on the host's culture.
-        if (!ReferenceEquals(CultureInfo.CurrentCulture, CultureInfo.InvariantCulture))
-            CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
-        ReadOnlySpan<ShardMail> mails = _mailbox.Drain();
-        // The clock is read after the mail was drained: a lease has to count from a time at which the handled messages had arrived.
-        ClockReading now = Clock.Read();
-        foreach (GroupReplica group in _groups)
-            group.Parts.Core.Clock = now;
-        ReportStall(now);
-        bool worked = !mails.IsEmpty;
-        foreach (ref readonly ShardMail mail in mails)
-            Handle(mail, now.MonotonicMs);
-        TickIfDue(now.MonotonicMs);
-        foreach (GroupReplica group in _touched)
-            group.Advance();
-        Flush();
-        bool more = false;
-        foreach (GroupReplica group in _touched)
-        {
-            group.ApplyAndAnswer();
-            group.Advance();
-            group.EndTurn();
-            more |= group.Parts.Apply.HasMore;
-            group.IsTouched = false;
-        }
-
-        Flush();
-        KeepApplying();
-        ReportUnreachable();
-        _wake!.WakeAt(_nextTickMs);
-        return more || worked;
-    }
-
-    private void Handle(in ShardMail mail, long nowMs)
-    {
-        if (mail.Replica is { IsEnded: true } ended)
-        {
-            MailDelivery.Refuse(mail, EndSentence(ended));
-            if (mail.Kind == ShardMailKind.TaskDone)
-                ended.CloseWorker(EndSentence(ended));
-            return;
-        }
-
-        switch (mail.Kind)
-        {
-            case ShardMailKind.Frame:
-                Step((InboundFrame)mail.Subject!);
-                break;
-            case ShardMailKind.StartGroup:
-                StartGroup((ClusterGroup)mail.Subject!);
-                break;
-            case ShardMailKind.EndGroup:
-                EndGroup(mail.Replica!);
-                break;
-            case ShardMailKind.Unreachable:
-                foreach (GroupReplica group in _groups)
-                    group.Parts.Core.ReportUnreachable(new RaftId(mail.Number));
-                break;
-            case ShardMailKind.HandOver:
-                HandOver(nowMs);
-                break;
-            default:
-                MailDelivery.Deliver(mail.Replica!, mail, nowMs);
-                Touch(mail.Replica!);
-                break;
-        }
-    }
-
-    private void Step(InboundFrame frame)
-    {
-        foreach (ref readonly Message message in frame.Messages)
-        {
-            if (Find(message.Group) is not { } group)
-                continue;
-            group.Step(message);
-            Touch(group);
-        }
-
-        Interlocked.Add(ref _frameBytes, -frame.Bytes);
-        // The cores hold their own references to the entries that they took.
-        frame.Release();
-    }
-
-    /// <summary>A turn is due at every tick. If the node stood still, the cores are told before they handle anything else.</summary>
-    private void ReportStall(in ClockReading now)
-    {
-        if (!Clock.IsStall(now, out int missedTicks))
-            return;
-        foreach (GroupReplica group in _groups)
-        {
-            group.Parts.Core.OnClockStall(missedTicks);
-            Touch(group);
-        }
-    }
-
-    private void TickIfDue(long nowMs)
-    {
-        if (nowMs < _nextTickMs)
-            return;
-        // After a stall (a paused process, an overloaded host) the missed ticks are not made up for. The mail that waited was handled
-        // first, and a burst of ticks would only depose a healthy leader.
-        _nextTickMs = nowMs - _nextTickMs > _tickMs ? nowMs + _tickMs : _nextTickMs + _tickMs;
-        foreach (GroupReplica group in _groups)
-        {
-            group.Tick(nowMs);
-            Touch(group);
-        }
-
-        if (_handOverUntilMs != long.MaxValue)
-            HandOver(nowMs);
-    }
-
     /// <summary>
-    /// Transfers leadership of every group that this node leads, again at each tick until another node leads it. Gives up after an election
-    /// timeout; then the other members elect a leader on their own.
+    /// Runs a turn on the thread that has received a frame, because waking the shard's thread costs more than most turns. Ticks, commands
+    /// and rare mail stay on that thread, with its stack and its culture. Returns false if work is left for it.
     /// </summary>
-    private void HandOver(long nowMs)
+    private bool TryTurnHere()
     {
-        if (_handOverUntilMs == long.MaxValue)
-            _handOverUntilMs = nowMs + _node.Options.Raft.ElectionTimeoutMinMs;
-        bool waits = false;
-        foreach (GroupReplica group in _groups)
+        if (_wake is not ActorThread { IsAsleep: true } || _turn.IsHeldByCurrentThread || !_turn.TryEnter())
+            return false;
+        try
         {
-            waits |= group.Parts.Succession.HandOver();
-            Touch(group);
+            return !_node.IsStopped
+                && _mailbox.DrainIfAll(static mail => mail.Kind is ShardMailKind.Frame or ShardMailKind.Request) is [_, ..] mails
+                && !TurnOrFail(mails, isOwnThread: false);
         }
-
-        if (waits && nowMs < _handOverUntilMs)
-            return;
-        _handOverUntilMs = long.MaxValue;
-        _handedOver();
-    }
-
-    private void StartGroup(ClusterGroup description)
-    {
-        if (Find(description.Id) is not null)
-            return;
-        GroupReplica opened = GroupOpening.Open(_services, this, description);
-        opened.Parts.Core.Clock = Clock.Read();
-        int at = _groups.FindIndex(group => group.Id > opened.Id);
-        _groups.Insert(at < 0 ? _groups.Count : at, opened);
-        _directory.Add(opened);
-        _node.Log.GroupStarted(opened.Id, description.Name, Name, opened.Status.Applied);
-        Touch(opened);
-    }
-
-    private void EndGroup(GroupReplica group)
-    {
-        group.IsEnded = true;
-        group.Abandon(EndSentence(group));
-        _groups.Remove(group);
-        _touched.Remove(group);
-        _directory.Remove(group);
-        _node.Log.GroupEnded(group.Id, group.Description.Name);
-        if (!group.Parts.Loans.IsBusy)
-            group.CloseWorker(EndSentence(group));
-    }
-
-    private static string EndSentence(GroupReplica group) => $"The machine '{group.Description.Name}' was retired.";
-
-    private void Touch(GroupReplica group)
-    {
-        if (group.IsTouched)
-            return;
-        group.IsTouched = true;
-        _touched.Add(group);
-    }
-
-    /// <summary>Keeps the groups with more to apply for the next turn.</summary>
-    private void KeepApplying()
-    {
-        int kept = 0;
-        for (int i = 0; i < _touched.Count; i++)
+        finally
         {
-            GroupReplica group = _touched[i];
-            if (!group.Parts.Apply.HasMore)
-                continue;
-            group.IsTouched = true;
-            _touched[kept++] = group;
+            _turn.Exit();
         }
-
-        _touched.RemoveRange(kept, _touched.Count - kept);
     }
 
-    private void Flush()
+    private bool TurnOrFail(ReadOnlySpan<ShardMail> mails, bool isOwnThread)
     {
-        Frames.Flush();
-        if (!HasPosted)
-            return;
-        HasPosted = false;
-        _services.Storage.Wake();
-    }
-
-    /// <summary>A full or broken lane has lost frames: the cores go back to probing what arrived.</summary>
-    private void ReportUnreachable()
-    {
-        if (Frames.Unreachable.Count == 0)
-            return;
-        foreach (RaftId node in Frames.Unreachable)
+        try
         {
-            foreach (GroupReplica group in _groups)
-                group.Parts.Core.ReportUnreachable(node);
+            bool hasMore = _groups.Turn(mails, isOwnThread);
+            _wake!.WakeAt(_groups.NextTurnMs);
+            return hasMore;
         }
-
-        Frames.ForgetUnreachable();
-    }
-
-    private GroupReplica? Find(GroupId id)
-    {
-        int low = 0;
-        int high = _groups.Count - 1;
-        while (low <= high)
+        catch (Exception failure)
         {
-            int middle = (low + high) >>> 1;
-            int order = _groups[middle].Id.CompareTo(id);
-            if (order == 0)
-                return _groups[middle];
-            if (order < 0)
-                low = middle + 1;
-            else
-                high = middle - 1;
+            _node.Fail(
+                $"A shard failed, so the node stops: {failure.Message} Report this with the log. A restart replays the durable entries.",
+                failure);
+            return true;
         }
-
-        return null;
     }
 
     private void Close()
@@ -360,8 +190,8 @@ internal sealed class Shard : ISpinningActor
         _mailbox.Close();
         foreach (ref readonly ShardMail mail in _mailbox.Drain())
             MailDelivery.Refuse(mail, why);
-        foreach (GroupReplica group in _groups)
-            group.Abandon(why);
+        lock (_turn)
+            _groups.Abandon(why);
         _closedDown();
     }
 }

@@ -85,7 +85,6 @@ internal sealed class StatusReport(
             PendingProposals = waiters.Count,
             StateBytes = backlog.SnapshotBytes,
             ClockSkewMs = time.SkewOf(node.Identity.RaftId),
-            WrittenAtMs = node.Clock.MonotonicMs,
         };
     }
 

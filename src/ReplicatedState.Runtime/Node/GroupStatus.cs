@@ -141,9 +141,6 @@ public sealed record GroupStatus(
 
     /// <summary>By how many milliseconds this node's wall clock is ahead of the voters' median; null unless it leads.</summary>
     public long? ClockSkewMs { get; init; }
-
-    /// <summary>When the shard wrote this status, by the monotonic clock. It does so at every tick.</summary>
-    internal long WrittenAtMs { get; init; }
 }
 
 /// <summary>How a leader sees one other member.</summary>

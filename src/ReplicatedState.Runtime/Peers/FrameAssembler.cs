@@ -23,12 +23,15 @@ internal sealed class FrameAssembler(PeerRegistry peers, Func<FrameHeader> heade
     public void ForgetUnreachable() => _unreachable.Clear();
 
     /// <summary>Adds a message. A message to an unknown node is dropped, as a network would.</summary>
-    public void Add(in Message message)
+    public void Add(in Message message) => Add(message, message.Entries.IsEmpty ? Lane.Control : Lane.Bulk);
+
+    /// <summary>Adds a message to the control or the bulk lane.</summary>
+    public void Add(in Message message, Lane lane)
     {
         if (peers.Find(message.To) is not { } peer)
             return;
         Outgoing outgoing = For(peer);
-        if (message.Entries.IsEmpty)
+        if (lane == Lane.Control)
         {
             Append(
                 peer, Lane.Control, ref outgoing.Control, message, MessageBytesMax + (message.Snapshot is null ? 0 : MessageBytesMax * 64));

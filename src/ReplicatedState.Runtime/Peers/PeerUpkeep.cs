@@ -33,6 +33,12 @@ internal sealed class PeerUpkeep(
     public void Look()
     {
         SystemState cluster = view.State;
+        if (!ReferenceEquals(cluster, _seen) || handshake.Changes != _seenChanges || _seenElsewhere.Count > 0 || !AreAllConnected())
+            Follow(cluster);
+    }
+
+    private void Follow(SystemState cluster)
+    {
         RememberAddresses(cluster);
         List<Greeting> notRecorded = handshake.NotRecordedYet(cluster);
         List<(string Name, string Address, RaftId Id)> elsewhere = Elsewhere(cluster);
@@ -52,6 +58,17 @@ internal sealed class PeerUpkeep(
     {
         foreach (Peer peer in peers.All)
             peer.Dispose();
+    }
+
+    private bool AreAllConnected()
+    {
+        foreach (Peer peer in peers.All)
+        {
+            if (!peer.IsConnected)
+                return false;
+        }
+
+        return true;
     }
 
     private List<(string Name, string Address, RaftId Id)> Configured()

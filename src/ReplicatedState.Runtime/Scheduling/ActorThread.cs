@@ -14,7 +14,9 @@ internal sealed class ActorThread : IWakeHandle
     /// </summary>
     private const int StackBytes = 16 * 1024 * 1024;
 
-    private static readonly bool SpinningPays = Environment.ProcessorCount > 1;
+    /// <summary>With fewer cores, the thread that brings the work needs the one that would spin.</summary>
+    private static readonly bool SpinningPays = Environment.ProcessorCount > 3;
+
     private readonly object _gate = new();
     private readonly IClock _clock;
     private readonly ISpinningActor? _spinning;
@@ -37,7 +39,10 @@ internal sealed class ActorThread : IWakeHandle
 
     public long WakeUps => Interlocked.Read(ref _wakeUps);
 
-    public void Start() => _thread.Start();
+    /// <summary>Whether the thread sleeps and nothing has woken it.</summary>
+    public bool IsAsleep => Volatile.Read(ref _parked) == 1 && Volatile.Read(ref _signalled) == 0;
+
+    public void Start() => _thread.UnsafeStart();
 
     public void Wake()
     {
@@ -47,8 +52,8 @@ internal sealed class ActorThread : IWakeHandle
 
     public void WakeAt(long monotonicMs)
     {
-        Interlocked.Exchange(ref _wakeAtMs, monotonicMs);
-        if (Thread.CurrentThread != _thread)
+        long previousMs = Interlocked.Exchange(ref _wakeAtMs, monotonicMs);
+        if (Thread.CurrentThread != _thread && monotonicMs < previousMs)
             PulseIfParked();
     }
 

@@ -16,6 +16,16 @@ internal sealed class Mailbox<T>(int capacity)
     /// <summary>The number of waiting items.</summary>
     public int Count => Volatile.Read(ref _filled);
 
+    /// <summary>Whether items wait. Unlike <see cref="Count"/> it takes the lock, so a later poster sees what the caller wrote.</summary>
+    public bool HasItems
+    {
+        get
+        {
+            lock (_gate)
+                return _filled > 0;
+        }
+    }
+
     /// <summary>
     /// Adds an item unless the mailbox is full or closed. For everything that comes from outside the node: the refusal is the
     /// back-pressure.
@@ -63,6 +73,21 @@ internal sealed class Mailbox<T>(int capacity)
         }
 
         return _draining.AsSpan(0, _drained);
+    }
+
+    /// <summary>Takes all waiting items if all of them pass a test, and none otherwise.</summary>
+    public ReadOnlySpan<T> DrainIfAll(Predicate<T> test)
+    {
+        lock (_gate)
+        {
+            foreach (T item in _filling.AsSpan(0, _filled))
+            {
+                if (!test(item))
+                    return [];
+            }
+
+            return Drain();
+        }
     }
 
     private void Add(in T item)

@@ -47,36 +47,36 @@ internal static class MessageCodec
         writer.Varint((uint)fields);
         writer.Varint(message.Group.Value);
         writer.Varint(message.Term);
-        if (fields.HasFlag(Fields.Log))
+        if (Has(fields, Fields.Log))
             WritePosition(writer, message.Log);
-        if (fields.HasFlag(Fields.Commit))
+        if (Has(fields, Fields.Commit))
             writer.Varint(message.Commit);
-        if (fields.HasFlag(Fields.Hint))
+        if (Has(fields, Fields.Hint))
             WritePosition(writer, message.Hint);
-        if (fields.HasFlag(Fields.ReadRound))
+        if (Has(fields, Fields.ReadRound))
             writer.Varint(message.ReadRound);
-        if (fields.HasFlag(Fields.Read))
+        if (Has(fields, Fields.Read))
         {
             writer.UInt64(message.Read.Origin.Value);
             writer.UInt64(message.Read.BootId);
             writer.Varint(message.Read.Sequence);
         }
 
-        if (fields.HasFlag(Fields.Snapshot))
+        if (Has(fields, Fields.Snapshot))
             WriteSnapshot(writer, message.Snapshot!);
-        if (fields.HasFlag(Fields.WallClock))
+        if (Has(fields, Fields.WallClock))
             writer.SignedVarint(message.WallClockMs);
-        if (fields.HasFlag(Fields.SentAt))
+        if (Has(fields, Fields.SentAt))
             writer.SignedVarint(message.SentAtMs);
-        if (fields.HasFlag(Fields.Promise))
+        if (Has(fields, Fields.Promise))
             writer.Varint((uint)message.PromiseMs);
-        if (fields.HasFlag(Fields.Priority))
+        if (Has(fields, Fields.Priority))
             writer.Varint((uint)message.Priority);
-        if (fields.HasFlag(Fields.Match))
+        if (Has(fields, Fields.Match))
             writer.Varint(message.Match);
-        if (fields.HasFlag(Fields.Applied))
+        if (Has(fields, Fields.Applied))
             WriteCheckpoint(writer, message.Applied);
-        if (fields.HasFlag(Fields.Entries))
+        if (Has(fields, Fields.Entries))
             WriteEntries(writer, message.Entries.Span);
     }
 
@@ -93,34 +93,34 @@ internal static class MessageCodec
         var fields = (Fields)bits;
         message.Group = new GroupId((uint)reader.Count(int.MaxValue, "The group's id"));
         message.Term = reader.Varint();
-        message.Reject = fields.HasFlag(Fields.Reject);
-        message.LeadershipTransfer = fields.HasFlag(Fields.LeadershipTransfer);
-        message.ByLease = fields.HasFlag(Fields.ByLease);
-        if (fields.HasFlag(Fields.Log))
+        message.Reject = Has(fields, Fields.Reject);
+        message.LeadershipTransfer = Has(fields, Fields.LeadershipTransfer);
+        message.ByLease = Has(fields, Fields.ByLease);
+        if (Has(fields, Fields.Log))
             message.Log = ReadPosition(ref reader);
-        if (fields.HasFlag(Fields.Commit))
+        if (Has(fields, Fields.Commit))
             message.Commit = reader.Varint();
-        if (fields.HasFlag(Fields.Hint))
+        if (Has(fields, Fields.Hint))
             message.Hint = ReadPosition(ref reader);
-        if (fields.HasFlag(Fields.ReadRound))
+        if (Has(fields, Fields.ReadRound))
             message.ReadRound = reader.Varint();
-        if (fields.HasFlag(Fields.Read))
+        if (Has(fields, Fields.Read))
             message.Read = new ReadContext(new RaftId(reader.UInt64()), reader.UInt64(), reader.Varint());
-        if (fields.HasFlag(Fields.Snapshot))
+        if (Has(fields, Fields.Snapshot))
             message.Snapshot = ReadSnapshot(ref reader);
-        if (fields.HasFlag(Fields.WallClock))
+        if (Has(fields, Fields.WallClock))
             message.WallClockMs = reader.SignedVarint();
-        if (fields.HasFlag(Fields.SentAt))
+        if (Has(fields, Fields.SentAt))
             message.SentAtMs = reader.SignedVarint();
-        if (fields.HasFlag(Fields.Promise))
+        if (Has(fields, Fields.Promise))
             message.PromiseMs = reader.Count(int.MaxValue, "A promise to a leader");
-        if (fields.HasFlag(Fields.Priority))
+        if (Has(fields, Fields.Priority))
             message.Priority = reader.Count(int.MaxValue, "A priority");
-        if (fields.HasFlag(Fields.Match))
+        if (Has(fields, Fields.Match))
             message.Match = reader.Varint();
-        if (fields.HasFlag(Fields.Applied))
+        if (Has(fields, Fields.Applied))
             message.Applied = ReadCheckpoint(ref reader);
-        if (fields.HasFlag(Fields.Entries))
+        if (Has(fields, Fields.Entries))
             message.Entries = ReadAppended(ref reader, message, entries);
         return message;
     }
@@ -227,6 +227,9 @@ internal static class MessageCodec
             ? entries
             : throw new WireFormatException($"An Append behind {message.Log} carries an entry at {entries.Span[0].Index}.");
     }
+
+    /// <summary>Unlike <see cref="Enum.HasFlag"/>, it allocates nothing before the compiler has optimized it.</summary>
+    private static bool Has(Fields fields, Fields field) => (fields & field) != 0;
 
     private static Fields FieldsOf(in Message message)
     {

@@ -42,7 +42,7 @@ public sealed class NodeSwarmTests
         string violation = FirstFind(
             "IndexesMixedUp", seedsMax: 1, static (options, _) => options with { Nodes = 3, Faults = NodeFaults.None });
         Assert.StartsWith("I7", violation, StringComparison.Ordinal);
-        Assert.Contains("apply hash differs", violation, StringComparison.Ordinal);
+        Assert.Matches("its apply hash (differs|is)", violation); // doubted or quarantined, by how many followers have answered
     }
 
     /// <summary>The first violation that only the planted bug causes. The same seed without the bug must violate nothing.</summary>

@@ -60,6 +60,20 @@ public sealed class ApplyPaceTests
     }
 
     [Fact]
+    public void A_busy_quick_machine_stays_on_the_shard_when_it_is_interrupted_but_not_when_it_turns_slow()
+    {
+        var pace = new ApplyPace(isTrusted: true, graveUs: 50_000);
+        for (long now = 1_000; now < SecondUs; now += 1_000)
+        {
+            pace.Count(16, now % 30_000 == 0 ? 3_000 : 30, now);
+            Assert.False(pace.IsSlow(now));
+        }
+
+        pace.Count(1, 10_001, SecondUs);
+        Assert.True(pace.IsSlow(SecondUs));
+    }
+
+    [Fact]
     public void A_command_slow_enough_to_cause_an_election_moves_the_machine_to_a_worker_for_a_long_time()
     {
         var pace = new ApplyPace(isTrusted: true, TickUs);

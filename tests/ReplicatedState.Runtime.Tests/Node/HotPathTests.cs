@@ -64,6 +64,71 @@ public sealed class HotPathTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void Writes_in_a_row_cost_one_frame_and_one_copy_for_each_follower_and_its_answer()
+    {
+        const int Writes = 100;
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode leader = cluster.Leader;
+        byte[] command = Tally.Add(new string('a', 4000), 1);
+        (long frames, long bytes) = (cluster.Network.Delivered, leader.Transport.Bytes);
+        TestCall call = null!;
+        for (int i = 0; i < Writes; i++)
+        {
+            call = leader.Command(command);
+            cluster.RunUntil(() => call.IsComplete);
+        }
+
+        Assert.InRange(cluster.Network.Delivered - frames, 3.9 * Writes, 4.3 * Writes); // heartbeats come on top
+        Assert.InRange((double)(leader.Transport.Bytes - bytes) / Writes / command.Length, 2, 2.1);
+        cluster.RunFor(3);
+        Assert.All(cluster.Nodes, node => Assert.Equal(call.Index, node.Query(Tally.TotalOf("a"), ReadConsistency.Local).Index));
+    }
+
+    [Theory]
+    [InlineData(RequestKind.Command)]
+    [InlineData(RequestKind.Query)]
+    public void Calls_that_arrive_during_a_sync_or_a_round_of_heartbeats_wake_nothing_and_share_the_next(RequestKind kind)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(501);
+        TestNode leader = cluster.Leader;
+        (long frames, long syncs) = (leader.Transport.Frames, leader.Store.Syncs);
+        List<TestCall> calls = [Call()];
+        Assert.True(cluster.Scheduler.RunOne());
+        if (kind == RequestKind.Query)
+            cluster.Scheduler.RunUntilIdle();
+        long wakeUps = cluster.Scheduler.WakeUps(_ => true);
+
+        calls.AddRange(Enumerable.Range(0, 50).Select(_ => Call()));
+
+        Assert.Equal(wakeUps, cluster.Scheduler.WakeUps(_ => true));
+        cluster.RunUntil(() => calls.All(call => call is { IsComplete: true, Status: ReplyStatus.Ok }), withinMs: 2);
+        // The second round asks only the follower that answered first.
+        Assert.Equal(kind == RequestKind.Query ? 3 : 4, leader.Transport.Frames - frames);
+        Assert.InRange(leader.Store.Syncs - syncs, 0, kind == RequestKind.Query ? 0 : 2);
+
+        TestCall Call() => kind == RequestKind.Query ? leader.Query(Tally.TotalOf("a")) : leader.Command(Tally.Add("a", 1));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Reads_go_on_within_milliseconds_whichever_follower_fails(int follower)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(501);
+        TestNode leader = cluster.Leader;
+        for (int i = 0; i < 6; i++)
+        {
+            if (i == 2)
+                cluster.Network.Cut(cluster.Nodes.Where(node => node != leader).ElementAt(follower).Address, leader.Address);
+            TestCall read = leader.Query(Tally.TotalOf("a"));
+            cluster.RunUntil(() => read is { IsComplete: true, Status: ReplyStatus.Ok }, withinMs: 3);
+        }
+    }
+
+    [Fact]
     public void A_batch_of_commands_costs_one_entry_and_one_sync()
     {
         TestCluster cluster = TestCluster.Formed(3);

@@ -25,6 +25,7 @@ public sealed class LeaseReadTests
 
             TestCall byLease = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
             TestCall byQuorum = cluster.Leader.Query(Tally.TotalOf("a"));
+            Assert.Equal(raft == Leases, byLease.IsComplete); // on the caller's thread
             cluster.Scheduler.RunUntilIdle(); // no time passes, so no message arrives
 
             Assert.Equal(raft == Leases, byLease.IsComplete);
@@ -89,9 +90,10 @@ public sealed class LeaseReadTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void A_lease_that_expires_during_a_query_does_not_cover_its_reply(bool isQuick)
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    public void A_lease_that_expires_during_a_query_does_not_cover_its_reply(bool isQuick, bool isOnCallersThread)
     {
         TestCluster cluster = TestCluster.Formed(
             3, raft: Leases, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<PausingTally>())]);
@@ -111,7 +113,10 @@ public sealed class LeaseReadTests
             old.Actors.Release();
         });
 
+        old.WallSkewMs = isOnCallersThread ? 0 : 5000; // a caller that suspects a stall leaves the query to the shard
         TestCall call = old.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
+        old.WallSkewMs = 0;
+        Assert.Equal(isOnCallersThread, write is not null);
         cluster.RunUntil(() => write is { IsComplete: true });
         cluster.Network.Heal();
         cluster.RunUntil(() => call.IsComplete, withinMs: 2000);

@@ -61,6 +61,8 @@ public sealed class SlowMachineTests : IDisposable
         Assert.Equal(atRest, node.Group()!.ApplyHandOvers);
 
         HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 1_500 : 0));
+        Run(node, cluster, 2); // uses up the credit of the quick commands
+        Assert.Equal(atRest, node.Group()!.ApplyHandOvers);
         Run(node, cluster, 10);
         long slow = node.Group()!.ApplyHandOvers;
         Assert.InRange(slow - atRest, 7, 10);

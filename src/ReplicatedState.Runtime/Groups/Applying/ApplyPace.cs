@@ -7,8 +7,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// A new machine starts on the apply worker, where its code is also compiled. It moves to the shard after <see cref="ProbationCalls"/>
 /// calls without a long stretch. On the shard, a stretch of a few calls that takes longer than a slice may adds its time to a leaky bucket;
 /// a hundredth of the elapsed time leaks out. A machine that fills the bucket is slow: it stays on the worker until the bucket is empty and
-/// it has passed the probation again. So a machine takes at most about a hundredth of the shard's time beyond its slices, and an occasional
-/// pause of the garbage collector doesn't move a quick machine to the worker.
+/// it has passed the probation again. Runs of quick calls that are longer than the probation drain the bucket too, and earn some credit:
+/// on a busy computer the scheduler and the garbage collector interrupt even the quickest machine, in proportion to its calls.
 /// </remarks>
 internal struct ApplyPace(bool isTrusted, long graveUs)
 {
@@ -20,6 +20,8 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
 
     private const long BucketUs = 2_000;
     private const long LevelUsMax = 10_000_000;
+    private const long CreditUsPerCall = 50;
+    private const long CreditUsMax = 8_000;
     private const int LeakDivisor = 100;
     private const int GraveWeight = 10;
     private long _levelUs;
@@ -35,8 +37,9 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
     {
         if (longestUs <= StretchUsMax)
         {
-            if (_isSlow)
-                _quickCalls = Math.Min(ProbationCalls, _quickCalls + calls);
+            if (_quickCalls == ProbationCalls)
+                _levelUs = Math.Max(-CreditUsMax, _levelUs - (calls * CreditUsPerCall));
+            _quickCalls = Math.Min(ProbationCalls, _quickCalls + calls);
             return;
         }
 
@@ -60,7 +63,7 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
         long leaked = (nowUs - _leakedAtUs) / LeakDivisor;
         if (leaked >= _levelUs)
         {
-            _levelUs = 0;
+            _levelUs = Math.Min(_levelUs, 0);
             _leakedAtUs = nowUs;
             return;
         }

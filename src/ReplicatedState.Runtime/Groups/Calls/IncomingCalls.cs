@@ -14,6 +14,30 @@ internal sealed class IncomingCalls(
     Proposals proposals,
     Completions completions)
 {
+    private volatile Awaited _awaited;
+
+    /// <summary>What a call has to wait for, if the leader does.</summary>
+    public static Awaited AwaitedBy(NodeRequest request) => request switch
+    {
+        { Kind: RequestKind.Command } => Awaited.Disk,
+        { Kind: RequestKind.Query, Consistency.Level: ConsistencyLevel.Linearizable } => Awaited.ReadRound,
+        _ => Awaited.Nothing,
+    };
+
+    /// <summary>Whether the group waited for this at the end of its last turn. Any thread.</summary>
+    public bool Awaits(Awaited what) => (_awaited & what) != 0;
+
+    /// <summary>Publishes what the group waits for at the end of a turn. Returns true if a wait has ended.</summary>
+    public bool PublishAwaited()
+    {
+        Awaited awaited = core.IsConfirmingReads ? Awaited.ReadRound : Awaited.Nothing;
+        if (core.Status is { Role: RaftRole.Leader } status && status.Durable.Index < status.Last.Index)
+            awaited |= Awaited.Disk;
+        bool hasEnded = Awaits(~awaited);
+        _awaited = awaited;
+        return hasEnded;
+    }
+
     /// <summary>
     /// Answers or refuses a read for which nothing has to be waited for; false if the shard has to take the call. Any thread.
     /// </summary>

@@ -125,8 +125,12 @@ internal sealed class Proposals(
     private void RefuseCommandsAhead()
     {
         int version = versions.InEffect.Machine;
-        if (!IsAnyAhead(version))
-            return;
+        if (IsAnyAhead(version))
+            RefuseCommandsAhead(version);
+    }
+
+    private void RefuseCommandsAhead(int version)
+    {
         int ordered = versions.Ordered;
         foreach (NodeRequest request in _arrived)
         {

@@ -16,6 +16,7 @@ internal sealed class Queries(
     RaftCore core,
     GroupMachineSlot machine,
     ShardClock clock,
+    PublishedLease lease,
     PendingReads pending,
     Watches watches,
     CursorTable cursors,
@@ -33,6 +34,8 @@ internal sealed class Queries(
             return true;
         }
 
+        if (consistency.Level == ConsistencyLevel.Lease)
+            return TryAnswerByPublishedLease(query);
         if (consistency.Level != ConsistencyLevel.Session)
             return false;
         if (FlawOf(consistency.Token) is { } flaw)
@@ -126,6 +129,19 @@ internal sealed class Queries(
         }
 
         Reply(query, reply, rest);
+        return true;
+    }
+
+    /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
+    private bool TryAnswerByPublishedLease(NodeRequest query)
+    {
+        if (query.InPages || !node.Options.Advanced.ReadIndex || !lease.Holds(out HardState before) || !machine.HasApplied(before.Commit))
+            return false;
+        using FrameBuffer body = FrameBuffer.Rent();
+        ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out _);
+        if (!lease.Holds(out HardState after) || after.Term != before.Term)
+            return false;
+        Reply(query, new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied }, null);
         return true;
     }
 

@@ -27,7 +27,7 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
     /// <summary>Updates the median and the alarms; true if the set of alarms has changed.</summary>
     /// <param name="clocks">The voters' clocks in Unix milliseconds; null if not known.</param>
     /// <param name="nowMs">The monotonic clock.</param>
-    public bool Look(IReadOnlyList<(RaftId Voter, long? ClockMs)> clocks, long nowMs)
+    public bool Look(List<(RaftId Voter, long? ClockMs)> clocks, long nowMs)
     {
         _known.Clear();
         foreach ((_, long? clock) in clocks)
@@ -38,9 +38,7 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
 
         _known.Sort();
         MedianMs = _known.Count == 0 ? null : _known[(_known.Count - 1) / 2];
-        bool changed = false;
-        foreach (RaftId gone in _alarms.Keys.Where(voter => clocks.All(clock => clock.Voter != voter)).ToList())
-            changed |= Clear(gone);
+        bool changed = _alarms.Count > 0 && ClearFormerVoters(clocks);
         foreach ((RaftId voter, long? clock) in clocks)
             changed |= Judge(voter, clock, nowMs);
         return changed;
@@ -52,6 +50,14 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
         _wrongSinceMs.Clear();
         _alarms.Clear();
         MedianMs = null;
+    }
+
+    private bool ClearFormerVoters(List<(RaftId Voter, long? ClockMs)> clocks)
+    {
+        bool changed = false;
+        foreach (RaftId gone in _alarms.Keys.Except(clocks.Select(static clock => clock.Voter)).ToList())
+            changed |= Clear(gone);
+        return changed;
     }
 
     private bool Judge(RaftId voter, long? clock, long nowMs)
@@ -69,6 +75,6 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
     private bool Clear(RaftId voter)
     {
         _wrongSinceMs.Remove(voter);
-        return _alarms.Remove(voter);
+        return _alarms.Count > 0 && _alarms.Remove(voter);
     }
 }

@@ -47,6 +47,11 @@ internal sealed class HashClaims
             return;
         }
 
+        AddDiffering(claim);
+    }
+
+    private void AddDiffering(HashCheckpoint claim)
+    {
         if (_differing.Exists(known => known.Index == claim.Index))
             return;
         if (_differing.Count == DifferingMax)

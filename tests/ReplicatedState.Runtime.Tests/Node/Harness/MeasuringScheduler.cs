@@ -9,6 +9,8 @@ internal sealed class MeasuringScheduler(IScheduler inner) : IScheduler
 
     public long Allocated => _actors.Sum(actor => actor.Allocated);
 
+    public long Turns => _actors.Sum(actor => actor.Turns);
+
     public string Describe() => string.Join(", ", _actors.Select(actor => $"{actor.Name} {actor.Allocated} bytes in {actor.Turns} turns"));
 
     public IWakeHandle Add(IActor actor)

@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Node.Harness;
@@ -28,6 +29,11 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
     /// <summary>The node's actors. A test can hold them as if the process were paused.</summary>
     public HeldActors Actors { get; } = new(cluster.Held);
 
+    /// <summary>If set, it runs the actors in place of <see cref="Actors"/>.</summary>
+    public MeasuringScheduler? Measuring { get; set; }
+
+    public CountingTransport Transport { get; private set; } = null!;
+
     public CapturedLog Log { get; } = new();
 
     public KeptLogStore Store { get; private set; } = new();
@@ -44,8 +50,8 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
             {
                 OpenLogStore = _ => Store,
                 Disk = new MeteredDisk(Disk, Space),
-                Transport = cluster.Network.CreateTransport(Address),
-                Scheduler = Actors,
+                Transport = Transport = new CountingTransport(cluster.Network.CreateTransport(Address)),
+                Scheduler = Measuring ?? (IScheduler)Actors,
                 Clock = new SkewedClock(cluster.Clock, this),
                 Entropy = new SeededRandom(((ulong)Name[^1] << 8) + _starts++),
                 Loggers = Log,

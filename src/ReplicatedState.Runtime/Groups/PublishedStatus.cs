@@ -1,0 +1,60 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>A group's status for other threads. At rest it is written only when it is read, so that a tick allocates nothing.</summary>
+internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallStatistics calls, Lock turn, NodeContext node)
+{
+    /// <summary>A reader waits no longer for a turn to end, because the status must be readable while a shard hangs.</summary>
+    private const int WaitMsMax = 5;
+    private volatile GroupStatus? _last;
+    private volatile bool _isOld;
+    private volatile bool _isWanted;
+    private CoreStatus _lastOfCore;
+    private long _tickedAtMs = node.Clock.MonotonicMs;
+
+    /// <summary>The last written status. What follows from role, term, members and indexes is at most a tick old. Any thread.</summary>
+    public GroupStatus Last => _last!;
+
+    /// <summary>When the group last ticked, by the monotonic clock. Any thread.</summary>
+    public long TickedAtMs => Volatile.Read(ref _tickedAtMs);
+
+    /// <summary>Returns a status that is at most a tick old, or the last one if the shard is in a long turn. Any thread.</summary>
+    public GroupStatus Read()
+    {
+        if (!_isOld)
+            return Last;
+        _isWanted = true;
+        if (turn.IsHeldByCurrentThread || !turn.TryEnter(WaitMsMax))
+            return Last;
+        try
+        {
+            return _isOld && !node.IsStopped ? Write(stateHash: null) : Last;
+        }
+        finally
+        {
+            turn.Exit();
+        }
+    }
+
+    /// <summary>Writes the status, with the hash of the state if it was taken.</summary>
+    public GroupStatus Write(UInt128? stateHash)
+    {
+        _lastOfCore = core.Status;
+        _last = report.Write(stateHash);
+        _isOld = _isWanted = false;
+        return _last;
+    }
+
+    /// <summary>A tick has passed.</summary>
+    public void OnTick(long nowMs)
+    {
+        Volatile.Write(ref _tickedAtMs, nowMs);
+        calls.Read(nowMs); // takes the samples for the rates
+        if (_isWanted || core.Status != _lastOfCore)
+            Write(stateHash: null);
+        else
+            _isOld = true;
+    }
+}

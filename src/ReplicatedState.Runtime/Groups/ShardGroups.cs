@@ -1,0 +1,245 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Wire;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>
+/// The groups of a shard. A turn drives their cores, sends their messages, gives the storage thread one batch, and applies and answers
+/// while machines are quick. One thread at a time.
+/// </summary>
+internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, Action handedOver)
+{
+    private readonly int _tickMs = services.Node.Options.Raft.TickMs;
+    private readonly List<GroupReplica> _groups = [];
+    private readonly List<GroupReplica> _touched = [];
+    private long _nextTickMs = services.Node.Clock.MonotonicMs + services.Node.Options.Raft.TickMs;
+    private long _ticks;
+    private long _handOverUntilMs = long.MaxValue;
+
+    /// <summary>When a turn is due without mail. One timer serves all groups, and a shard without groups has none.</summary>
+    public long NextTurnMs =>
+        _groups.Count == 0 && _handOverUntilMs == long.MaxValue ? long.MaxValue : Math.Min(_nextTickMs, shard.Outbox.DueMs);
+
+    /// <summary>Handles mail, and returns whether work is left.</summary>
+    public bool Turn(ReadOnlySpan<ShardMail> mails, bool isOwnThread)
+    {
+        // The clock is read after the mail was drained: a lease has to count from a time at which the handled messages had arrived.
+        ClockReading now = shard.Clock.Read();
+        foreach (GroupReplica group in _groups)
+            group.Parts.Core.Clock = now;
+        ReportStall(now);
+        foreach (ref readonly ShardMail mail in mails)
+            Handle(mail, now.MonotonicMs);
+        if (isOwnThread)
+            TickIfDue(now.MonotonicMs);
+        foreach (GroupReplica group in _touched)
+            group.Advance();
+        Flush(now.MonotonicMs);
+        bool more = false;
+        bool hasEndedWait = false;
+        foreach (GroupReplica group in _touched)
+        {
+            if (isOwnThread || !group.Parts.Apply.HasMore)
+                group.ApplyAndAnswer();
+            group.Advance();
+            group.EndTurn();
+            hasEndedWait |= group.Parts.Incoming.PublishAwaited();
+            more |= group.Parts.Apply.HasMore;
+            group.IsTouched = false;
+        }
+
+        Flush(now.MonotonicMs);
+        KeepApplying();
+        shard.Outbox.ReportUnreachable(_groups);
+        // A call that came during this turn may have relied on a wait that has ended.
+        return more || (hasEndedWait && shard.HasMail);
+    }
+
+    /// <summary>Fails everything that waits, because the node has stopped.</summary>
+    public void Abandon(string why)
+    {
+        foreach (GroupReplica group in _groups)
+            group.Abandon(why);
+    }
+
+    private void Handle(in ShardMail mail, long nowMs)
+    {
+        if (mail.Replica is { IsEnded: true } ended)
+        {
+            MailDelivery.Refuse(mail, EndSentence(ended));
+            if (mail.Kind == ShardMailKind.TaskDone)
+                ended.CloseWorker(EndSentence(ended));
+            return;
+        }
+
+        switch (mail.Kind)
+        {
+            case ShardMailKind.Frame:
+                Step((InboundFrame)mail.Subject!);
+                break;
+            case ShardMailKind.StartGroup:
+                StartGroup((ClusterGroup)mail.Subject!);
+                break;
+            case ShardMailKind.EndGroup:
+                EndGroup(mail.Replica!);
+                break;
+            case ShardMailKind.Unreachable:
+                foreach (GroupReplica group in _groups)
+                    group.Parts.Core.ReportUnreachable(new RaftId(mail.Number));
+                break;
+            case ShardMailKind.HandOver:
+                HandOver(nowMs);
+                break;
+            default:
+                MailDelivery.Deliver(mail.Replica!, mail, nowMs);
+                Touch(mail.Replica!);
+                break;
+        }
+    }
+
+    private void Step(InboundFrame frame)
+    {
+        foreach (ref readonly Message message in frame.Messages)
+        {
+            if (Find(message.Group) is not { } group)
+                continue;
+            group.Step(message);
+            Touch(group);
+        }
+
+        shard.Release(frame); // the cores hold their own references to the entries that they took
+    }
+
+    /// <summary>A turn is due at every tick. If the node stood still, the cores are told before they handle anything else.</summary>
+    private void ReportStall(in ClockReading now)
+    {
+        if (!shard.Clock.IsStall(now, out int missedTicks))
+            return;
+        foreach (GroupReplica group in _groups)
+        {
+            group.Parts.Core.OnClockStall(missedTicks);
+            Touch(group);
+        }
+    }
+
+    private void TickIfDue(long nowMs)
+    {
+        if (nowMs < _nextTickMs)
+            return;
+        // After a stall (a paused process, an overloaded host) the missed ticks are not made up for. The mail that waited was handled
+        // first, and a burst of ticks would only depose a healthy leader.
+        _nextTickMs = nowMs - _nextTickMs > _tickMs ? nowMs + _tickMs : _nextTickMs + _tickMs;
+        bool sendsHeartbeats = ++_ticks % CoreSettings.HeartbeatTicks == 0;
+        foreach (GroupReplica group in _groups)
+        {
+            if (sendsHeartbeats)
+                group.Parts.Core.AlignHeartbeats();
+            group.Tick(nowMs);
+            Touch(group);
+        }
+
+        if (_handOverUntilMs != long.MaxValue)
+            HandOver(nowMs);
+    }
+
+    /// <summary>
+    /// Transfers leadership of every group that this node leads, again at each tick until another node leads it. Gives up after an election
+    /// timeout; then the other members elect a leader on their own.
+    /// </summary>
+    private void HandOver(long nowMs)
+    {
+        if (_handOverUntilMs == long.MaxValue)
+            _handOverUntilMs = nowMs + services.Node.Options.Raft.ElectionTimeoutMinMs;
+        bool waits = false;
+        foreach (GroupReplica group in _groups)
+        {
+            waits |= group.Parts.Succession.HandOver();
+            Touch(group);
+        }
+
+        if (waits && nowMs < _handOverUntilMs)
+            return;
+        _handOverUntilMs = long.MaxValue;
+        handedOver();
+    }
+
+    private void StartGroup(ClusterGroup description)
+    {
+        if (Find(description.Id) is not null)
+            return;
+        GroupReplica opened = GroupOpening.Open(services, shard, description);
+        opened.Parts.Core.Clock = shard.Clock.Read();
+        int at = _groups.FindIndex(group => group.Id > opened.Id);
+        _groups.Insert(at < 0 ? _groups.Count : at, opened);
+        directory.Add(opened);
+        services.Node.Log.GroupStarted(opened.Id, description.Name, shard.Name, opened.Status.Applied);
+        Touch(opened);
+    }
+
+    private void EndGroup(GroupReplica group)
+    {
+        group.IsEnded = true;
+        group.Abandon(EndSentence(group));
+        _groups.Remove(group);
+        _touched.Remove(group);
+        directory.Remove(group);
+        services.Node.Log.GroupEnded(group.Id, group.Description.Name);
+        if (!group.Parts.Loans.IsBusy)
+            group.CloseWorker(EndSentence(group));
+    }
+
+    private static string EndSentence(GroupReplica group) => $"The machine '{group.Description.Name}' was retired.";
+
+    private void Touch(GroupReplica group)
+    {
+        if (group.IsTouched)
+            return;
+        group.IsTouched = true;
+        _touched.Add(group);
+    }
+
+    /// <summary>Keeps the groups with more to apply for the next turn.</summary>
+    private void KeepApplying()
+    {
+        int kept = 0;
+        for (int i = 0; i < _touched.Count; i++)
+        {
+            GroupReplica group = _touched[i];
+            if (!group.Parts.Apply.HasMore)
+                continue;
+            group.IsTouched = true;
+            _touched[kept++] = group;
+        }
+
+        _touched.RemoveRange(kept, _touched.Count - kept);
+    }
+
+    private void Flush(long nowMs)
+    {
+        shard.Outbox.Flush(nowMs);
+        if (!shard.HasPosted)
+            return;
+        shard.HasPosted = false;
+        services.Storage.Wake();
+    }
+
+    private GroupReplica? Find(GroupId id)
+    {
+        int low = 0;
+        int high = _groups.Count - 1;
+        while (low <= high)
+        {
+            int middle = (low + high) >>> 1;
+            int order = _groups[middle].Id.CompareTo(id);
+            if (order == 0)
+                return _groups[middle];
+            if (order < 0)
+                low = middle + 1;
+            else
+                high = middle - 1;
+        }
+
+        return null;
+    }
+}

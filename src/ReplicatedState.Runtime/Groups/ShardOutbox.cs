@@ -1,0 +1,78 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Transport;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>Sends the messages of a shard's cores, and holds back those that no call waits for.</summary>
+/// <remarks>
+/// Two kinds would double the messages under load: an Append that only tells the commit index, and a round of heartbeats to a member that
+/// the last round didn't need. They wait for up to 2 ms, and are dropped if a newer message of their kind follows by then. Raft tolerates
+/// both, because a network may delay and drop any message.
+/// </remarks>
+internal sealed class ShardOutbox(FrameAssembler frames)
+{
+    private const int HoldMsMax = 2;
+    private readonly Dictionary<(GroupId Group, RaftId To, MessageKind Kind), (Message Message, Lane Lane)> _held = [];
+    private long _dueMs;
+
+    /// <summary>When the held messages are sent, by the monotonic clock.</summary>
+    public long DueMs => _held.Count > 0 ? _dueMs : long.MaxValue;
+
+    /// <summary>Takes a message of a core.</summary>
+    public void Add(in Message message, RaftCore core)
+    {
+        if (LaneIfHeld(message, core) is { } lane)
+        {
+            _dueMs = Math.Min(DueMs, core.Clock.MonotonicMs + HoldMsMax);
+            _held[(message.Group, message.To, message.Kind)] = (message, lane);
+            return;
+        }
+
+        if (message.Kind is MessageKind.Append or MessageKind.Heartbeat)
+            _held.Remove((message.Group, message.To, message.Kind));
+        else if (_held.Remove((message.Group, message.To, MessageKind.Append), out (Message Message, Lane Lane) commit))
+            frames.Add(commit.Message, commit.Lane); // a follower's read, and a transfer of leadership, need the commit index at once
+        frames.Add(message);
+    }
+
+    /// <summary>Sends the messages, and the held ones if they are due.</summary>
+    public void Flush(long nowMs)
+    {
+        if (nowMs >= DueMs)
+        {
+            foreach ((Message message, Lane lane) in _held.Values)
+                frames.Add(message, lane);
+            _held.Clear();
+        }
+
+        frames.Flush();
+    }
+
+    /// <summary>A full or broken lane has lost frames: the cores go back to probing what arrived.</summary>
+    public void ReportUnreachable(List<GroupReplica> groups)
+    {
+        for (int i = 0; i < frames.Unreachable.Count; i++)
+        {
+            foreach (GroupReplica group in groups)
+                group.Parts.Core.ReportUnreachable(frames.Unreachable[i]);
+        }
+
+        frames.ForgetUnreachable();
+    }
+
+    private static Lane? LaneIfHeld(in Message message, RaftCore core)
+    {
+        if (!message.Entries.IsEmpty || core.ProgressOf(message.To) is not { State: ProgressState.Replicate } member)
+            return null;
+        return message.Kind switch
+        {
+            // If it overtook entries that are under way, the follower would reject it, and the leader would send them again.
+            MessageKind.Append => member.Match < message.Log.Index ? Lane.Bulk : Lane.Control,
+
+            // The members that have answered the last round are a quorum.
+            MessageKind.Heartbeat when core.IsConfirmingReads && member.ConfirmedRound + 1 < message.ReadRound => Lane.Control,
+            _ => null,
+        };
+    }
+}

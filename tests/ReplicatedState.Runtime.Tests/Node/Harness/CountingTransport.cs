@@ -1,0 +1,39 @@
+using ReplicatedState.Runtime.Transport;
+
+namespace ReplicatedState.Runtime.Tests.Node.Harness;
+
+/// <summary>Counts what a node sends.</summary>
+internal sealed class CountingTransport(ITransport inner) : ITransport
+{
+    public long Frames { get; private set; }
+
+    public long Bytes { get; private set; }
+
+    /// <summary>What the simulated network has allocated for the frames, within the node's turns.</summary>
+    public long Allocated { get; private set; }
+
+    public void Start(ITransportReceiver receiver) => inner.Start(receiver);
+
+    public IPeerLink Connect(string address, IPeerDialler dialler) => new Link(this, inner.Connect(address, dialler));
+
+    public void Dispose() => inner.Dispose();
+
+    private sealed class Link(CountingTransport counts, IPeerLink inner) : IPeerLink
+    {
+        public string Address => inner.Address;
+
+        public bool TrySend(Lane lane, FrameBuffer frame)
+        {
+            counts.Frames++;
+            counts.Bytes += frame.Length;
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            bool isSent = inner.TrySend(lane, frame);
+            counts.Allocated += GC.GetAllocatedBytesForCurrentThread() - before;
+            return isSent;
+        }
+
+        public void Encourage() => inner.Encourage();
+
+        public void Dispose() => inner.Dispose();
+    }
+}
