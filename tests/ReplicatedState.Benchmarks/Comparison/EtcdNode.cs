@@ -1,10 +1,10 @@
 using Google.Protobuf;
-using Grpc.Core;
+using Grpc.Net.Client;
 using ReplicatedState.Benchmarks.Comparison.Etcd;
 
 namespace ReplicatedState.Benchmarks.Comparison;
 
-internal sealed class EtcdNode(ChannelBase channel) : INode
+internal sealed class EtcdNode(GrpcChannel channel) : INode
 {
     private readonly KV.KVClient _kv = new(channel);
     private readonly Maintenance.MaintenanceClient _maintenance = new(channel);
@@ -15,6 +15,9 @@ internal sealed class EtcdNode(ChannelBase channel) : INode
         return status.Leader == status.Header.MemberId;
     }
 
-    public async Task PutAsync(string key, byte[] value) =>
-        await _kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) });
+    public Task CallAsync(Operation operation, string key, byte[] value) => operation == Operation.Writes
+        ? _kv.PutAsync(new() { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value) }).ResponseAsync
+        : _kv.RangeAsync(new() { Key = ByteString.CopyFromUtf8(key), Serializable = operation == Operation.Local }).ResponseAsync;
+
+    public void Dispose() => channel.Dispose();
 }

@@ -1,102 +1,75 @@
-using System.Diagnostics;
 using System.Globalization;
-using System.Security.Cryptography;
-using Grpc.Core;
-using Grpc.Net.Client;
+using System.Text.RegularExpressions;
 using ReplicatedState.Benchmarks.Comparison;
 
-// One measurement: clients write to the leader of a running cluster, each its next value when the last one is acknowledged.
+// Puts the same load on running clusters, which take turns within each step. compare.sh starts them.
 if (args.Length < 5)
 {
-    Console.Error.WriteLine("usage: Comparison <clients> <seconds> etcd|replicatedstate <first port> <process id of each node>...");
+    Console.Error.WriteLine("usage: Comparison <rounds> <seconds> <pattern of rows> <data dir> <system,first port,process id,…>...");
     return 2;
 }
 
-int clients = int.Parse(args[0], CultureInfo.InvariantCulture);
+int rounds = int.Parse(args[0], CultureInfo.InvariantCulture);
 var duration = TimeSpan.FromSeconds(double.Parse(args[1], CultureInfo.InvariantCulture));
-bool etcd = args[2] == "etcd";
-int firstPort = int.Parse(args[3], CultureInfo.InvariantCulture);
-int[] processes = [.. args[4..].Select(id => int.Parse(id, CultureInfo.InvariantCulture))];
+Step[] steps = [.. Step.All.Where(step => Regex.IsMatch(step.ToString(), args[2]))];
+if (steps.Length == 0)
+{
+    Console.Error.WriteLine($"No row matches '{args[2]}'. The rows are: {string.Join("; ", Step.All)}");
+    return 2;
+}
 
-string[] keys = [.. Enumerable.Range(0, 10_000).Select(i => $"key-{i:D12}")];
-byte[] value = RandomNumberGenerator.GetBytes(256);
-long writes = 0, failures = 0;
+Cluster[] clusters = [.. args[4..].Select(Cluster.Parse)];
+var table = new Table(clusters);
+foreach (Cluster cluster in clusters)
+{
+    // Writes every key, and lets the just-in-time compiler finish.
+    Console.Error.WriteLine($"warming up {cluster.Name}");
+    await Load.MeasureAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(12));
+    foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
+        await Load.MeasureAsync(cluster, step, TimeSpan.FromSeconds(2));
+}
 
-int leader = await FindLeaderAsync();
-INode[] connections = [.. Enumerable.Range(0, (clients + 63) / 64).Select(_ => Connect(leader))];
-for (int i = 0; i < clients; i++)
-    _ = RunClientAsync(connections[i % connections.Length], new Random(i));
+for (int round = 1; round <= rounds; round++)
+{
+    var loads = new List<(Step Step, Cluster Cluster, Load Load)>();
+    double syncUs = await DiskFloor.MeasureAsync(args[3]);
+    foreach (Step step in steps)
+    {
+        foreach (Cluster cluster in clusters.Select((_, turn) => clusters[(turn + round) % clusters.Length]).Where(c => c.Serves(step)))
+        {
+            Load load = await Load.MeasureAsync(cluster, step, duration);
+            loads.Add((step, cluster, load));
+            table.Add(step.ToString(), cluster, load.PerSecond);
+            Console.Error.WriteLine(
+                $"round {round} of {rounds}, {step}, {cluster.Name}: {load.PerSecond:F0}/s, "
+                + $"CPU {load.ServerUs:F0} µs in the nodes and {load.GeneratorUs:F0} µs in the generator");
+        }
+    }
 
-await Task.Delay(TimeSpan.FromSeconds(2)); // until the code of both sides is compiled
-long writesBefore = Volatile.Read(ref writes);
-TimeSpan cpuBefore = ServerCpu();
-long start = Stopwatch.GetTimestamp();
-await Task.Delay(duration);
-long written = Volatile.Read(ref writes) - writesBefore;
-TimeSpan elapsed = Stopwatch.GetElapsedTime(start);
-TimeSpan cpu = ServerCpu() - cpuBefore;
+    double? roundTripUs = 1e6 / loads.Find(found => found is { Step.Clients: 1, Cluster.Name: "unreplicated" }).Load?.PerSecond;
+    Console.Error.WriteLine($"round {round} of {rounds}: a sync takes {syncUs:F0} µs, a round trip {roundTripUs:F0} µs");
+    foreach ((Step step, Cluster cluster, Load load) in loads)
+    {
+        if (step is { Operation: Operation.Linearizable, Clients: 16 })
+            table.Add($"µs CPU: {step}", cluster, load.ServerUs);
+        else if (step.Clients == 1 && roundTripUs is { } tripUs && cluster.Name != "unreplicated")
+            table.Add("one write ÷ floor", cluster, 1e6 / load.PerSecond / ((2 * tripUs) + syncUs), "F2");
+    }
 
-if (Volatile.Read(ref failures) is > 0 and long failed)
-    Console.Error.WriteLine($"{failed} writes to {args[2]} failed");
-if (written == 0)
-    return 1;
-Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{written / elapsed.TotalSeconds:F0} {cpu.TotalMicroseconds / written:F0}"));
+    await MeasureRestAsync(TimeSpan.FromSeconds(10));
+}
+
+table.Print();
 return 0;
 
-INode Connect(int index)
+async Task MeasureRestAsync(TimeSpan rest)
 {
-    var options = new GrpcChannelOptions { HttpHandler = new SocketsHttpHandler { UseProxy = false }, DisposeHttpClient = true };
-    var channel = GrpcChannel.ForAddress($"http://127.0.0.1:{firstPort + index}", options);
-    return etcd ? new EtcdNode(channel) : new KvNode(channel);
-}
-
-async Task<int> FindLeaderAsync()
-{
-    INode[] nodes = [.. processes.Select((_, index) => Connect(index))];
-    for (long start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < TimeSpan.FromMinutes(1); await Task.Delay(100))
+    await Task.Delay(TimeSpan.FromSeconds(2));
+    TimeSpan[] before = [.. clusters.Select(cluster => cluster.Cpu)];
+    await Task.Delay(rest);
+    foreach ((Cluster cluster, TimeSpan cpu) in clusters.Zip(before))
     {
-        for (int i = 0; i < nodes.Length; i++)
-        {
-            try
-            {
-                if (await nodes[i].IsLeaderAsync())
-                    return i;
-            }
-            catch (RpcException)
-            {
-                // The node is still starting.
-            }
-        }
+        table.Add("idle, % of a core", cluster, 100 * (cluster.Cpu - cpu) / rest, "F1");
+        table.Add("MiB, largest node", cluster, cluster.Memory >> 20);
     }
-
-    throw new TimeoutException($"{args[2]} has had no leader for a minute.");
-}
-
-async Task RunClientAsync(INode node, Random random)
-{
-    while (true)
-    {
-        try
-        {
-            await node.PutAsync(keys[random.Next(keys.Length)], value);
-            Interlocked.Increment(ref writes);
-        }
-        catch (RpcException)
-        {
-            Interlocked.Increment(ref failures);
-            await Task.Delay(5);
-        }
-    }
-}
-
-TimeSpan ServerCpu()
-{
-    TimeSpan sum = TimeSpan.Zero;
-    foreach (int id in processes)
-    {
-        using var process = Process.GetProcessById(id);
-        sum += process.TotalProcessorTime;
-    }
-
-    return sum;
 }

@@ -1,56 +1,61 @@
 #!/usr/bin/env bash
-# Compares the durable writes a second of etcd and ReplicatedState: three nodes of each run on this machine, and the systems take turns.
-# Usage: [SECS=4] [STEPS="1 16 64 256"] [TMPDIR=/var/tmp] compare.sh [rounds]
-# SECS is the length of one measurement, STEPS are the numbers of clients, and TMPDIR is on the disk that is measured.
+# Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
+# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [TMPDIR=/var/tmp] compare.sh [rounds]
+# ROWS and STEPS choose rows by their beginning and their clients, SECS is the length of one measurement, and TMPDIR is on the measured disk.
+# The systems grpc and tcp are this project; so are journal (tcp with that store) and native (tcp, compiled ahead of time).
 set -euo pipefail
-cd "$(dirname "$0")"
-rounds=${1:-3} steps=${STEPS:-1 16 64 256}
+cd "$(dirname "$0")/.."
+systems=${SYSTEMS:-grpc tcp dotnext kommander etcd hashicorp unreplicated} steps=${STEPS:-[0-9]+}
+refuse() { echo "$1" >&2; exit 1; }
+build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
-if ! command -v etcd >/dev/null; then
-  echo 'etcd is not on the PATH. Install it: apt-get install etcd-server' >&2
-  exit 1
-fi
-if [ -n "$(ss -Hltn 'sport >= :23700 and sport < :23740')" ]; then
-  echo 'Another process listens on a port from 23700 to 23739, which the nodes need. End it first.' >&2
-  exit 1
-fi
-for project in ../KvNode .; do
-  dotnet build "$project" -c Release --nologo -v quiet >&2
-done
-
+[ -z "$(ss -Hltn 'sport >= :23700 and sport < :23800')" ] || refuse 'Another process listens on a port from 23700 to 23799. End it first.'
 # Not /tmp, which may be in memory, where a sync costs nothing.
 data=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
-# Each system's name, the port of its first node, and the process ids of its nodes.
-systems=('etcd 23700' 'replicatedstate 23730')
-for node in 0 1 2; do
-  etcd --name "n$node" --data-dir "$data/etcd$node" \
-    --listen-client-urls "http://127.0.0.1:2370$node" --advertise-client-urls "http://127.0.0.1:2370$node" \
-    --listen-peer-urls "http://127.0.0.1:2371$node" --initial-advertise-peer-urls "http://127.0.0.1:2371$node" \
-    --initial-cluster n0=http://127.0.0.1:23710,n1=http://127.0.0.1:23711,n2=http://127.0.0.1:23712 &>"$data/etcd$node.log" &
-  systems[0]+=" $!"
-  dotnet ../KvNode/bin/Release/net10.0/KvNode.dll "$node" 23720 23730 3 "$data/replicatedstate$node" &>"$data/replicatedstate$node.log" &
-  systems[1]+=" $!"
+for system in $systems; do
+  case $system in
+    grpc | tcp | journal | dotnext | kommander | unreplicated) ;;
+    native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
+    etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
+    hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
+      refuse 'hashicorp/raft is missing: apt-get install golang-go golang-github-hashicorp-raft-boltdb-dev' ;;
+    *) refuse "There is no system '$system'." ;;
+  esac
 done
+build KvNode
+build Comparison
+[[ ! $systems =~ dotnext|kommander|unreplicated ]] || build OtherNode
 
-for ((round = 1; round <= rounds; round++)); do
-  for clients in $steps; do
-    echo "round $round of $rounds, clients: $clients" >&2
-    for turn in 0 1; do
-      system=$(((turn + round) % 2))
-      # shellcheck disable=SC2086 # the words of a system are arguments of their own
-      if ! dotnet bin/Release/net10.0/Comparison.dll "$clients" "${SECS:-4}" ${systems[system]} >>"$data/$system.$clients"; then
-        tail -n 5 "$data"/*.log >&2
-        exit 1
-      fi
-    done
+# Becomes node $2 of system $1, which serves the load from port $3 on, and its peers from five ports above.
+run() {
+  local peers=$(($3 + 5)) url=http://127.0.0.1 ours=KvNode/bin/Release/net10.0/KvNode.dll
+  local place=("$2" "$peers" "$3" 3 "$data/$1$2")
+  export CONSENSUS_ADVANCED__ENABLE_LEASED_READS=true
+  case $1 in
+    grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
+    journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
+    native) exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
+    hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;
+    etcd) exec etcd --name "n$2" --data-dir "$data/$1$2" --logger zap --log-level error \
+      --listen-client-urls "$url:$(($3 + $2))" --advertise-client-urls "$url:$(($3 + $2))" \
+      --listen-peer-urls "$url:$((peers + $2))" --initial-advertise-peer-urls "$url:$((peers + $2))" \
+      --initial-cluster "n0=$url:$peers,n1=$url:$((peers + 1)),n2=$url:$((peers + 2))" ;;
+    *) exec dotnet OtherNode/bin/Release/net10.0/OtherNode.dll "${place[@]}" "$1" ;;
+  esac
+}
+
+clusters=() port=23700
+for system in $systems; do
+  clusters+=("$system,$port")
+  for node in 0 1 2; do
+    run "$system" "$node" "$port" &>"$data/$system$node.log" &
+    clusters[-1]+=",$!"
+    [ "$system" != unreplicated ] || break
   done
+  port=$((port + 10))
 done
 
-median() { cut -d ' ' -f "$2" "$data/$1" | sort -n | sed -n "$(((rounds + 1) / 2))p"; }
-echo '| clients | writes/s, etcd | writes/s, ReplicatedState | server CPU per write, etcd | server CPU per write, ReplicatedState |'
-echo '|--:|--:|--:|--:|--:|'
-for clients in $steps; do
-  echo "| $clients | $(median "0.$clients" 1) | $(median "1.$clients" 1) | $(median "0.$clients" 2) µs | $(median "1.$clients" 2) µs |"
-done
+dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
+  refuse "$(tail -n 5 "$data"/*.log)"

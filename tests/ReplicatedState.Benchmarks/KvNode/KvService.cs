@@ -1,88 +1,64 @@
+using System.Net;
 using System.Threading.Channels;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using ReplicatedState.Benchmarks.Wire;
-using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>Serves the load generator's protocol through the generated client, as an application would.</summary>
-internal sealed class KvService(IKeyValuesClient kv, ReplicatedNode node) : Kv.KvBase
+/// <summary>The load generator's protocol. Every .NET system in the comparison is served by this code.</summary>
+internal abstract class KvService : Kv.KvBase
 {
-    public override async Task<PutRes> Put(PutReq request, ServerCallContext context)
+    private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
+
+    /// <summary>Starts a server. The load generator speaks HTTP/2 without TLS, which needs a port of its own.</summary>
+    public async Task<WebApplication> ListenAsync(int port)
     {
-        try
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders(); // with any logger, ASP.NET Core gives every request an activity and a scope
+        builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            await kv.PutAsync(request.Key.ToStringUtf8(), request.Value.ToByteArray(), context.CancellationToken);
-            return new PutRes { Id = request.Id, Ok = true };
-        }
-        catch (ConsensusException refusal)
-        {
-            throw new RpcException(new Status(StatusCode.Unavailable, refusal.Message));
-        }
+            kestrel.Limits.Http2.MaxStreamsPerConnection = 4096;
+            kestrel.Listen(IPAddress.Loopback, port, listen => listen.Protocols = HttpProtocols.Http2);
+        });
+        builder.Services.AddSingleton(this).AddGrpc();
+        WebApplication server = builder.Build();
+        server.MapGrpcService<KvService>();
+        await server.StartAsync();
+        return server;
     }
 
-    public override async Task<GetRes> Get(GetReq request, ServerCallContext context)
-    {
-        try
-        {
-            return await ReadAsync(request, context.CancellationToken);
-        }
-        catch (ConsensusException refusal)
-        {
-            throw new RpcException(new Status(StatusCode.Unavailable, refusal.Message));
-        }
-    }
+    public override async Task<PutRes> Put(PutReq request, ServerCallContext context) =>
+        await PutAsync(request) is { Ok: true } answer ? answer : throw Unavailable("The write wasn't acknowledged.");
+
+    public override Task<GetRes> Get(GetReq request, ServerCallContext context) => GetAsync(request).AsTask();
 
     public override Task PutStream(IAsyncStreamReader<PutReq> requests, IServerStreamWriter<PutRes> answers, ServerCallContext context) =>
-        PipelineAsync(requests, answers, context, async (request, cancellationToken) =>
-        {
-            bool ok = true;
-            try
-            {
-                await kv.PutAsync(request.Key.ToStringUtf8(), request.Value.ToByteArray(), cancellationToken);
-            }
-            catch (ConsensusException)
-            {
-                ok = false; // the protocol reports refused calls and unknown outcomes like this
-            }
-
-            return new PutRes { Id = request.Id, Ok = ok };
-        });
+        PipelineAsync(requests, answers, context, PutAsync);
 
     public override Task GetStream(IAsyncStreamReader<GetReq> requests, IServerStreamWriter<GetRes> answers, ServerCallContext context) =>
-        PipelineAsync(requests, answers, context, ReadAsync);
+        PipelineAsync(requests, answers, context, GetAsync);
 
-    public override Task<InfoRes> Info(InfoReq request, ServerCallContext context)
-    {
-        GroupStatus? group = node.Status.Groups.FirstOrDefault(static group => group.Group != GroupId.System);
-        return Task.FromResult(new InfoRes
-        {
-            Leader = group?.Role == RaftRole.Leader,
-            LeaderEp = group?.LeaderAddress ?? "",
-            Applied = group?.Applied ?? 0,
-        });
-    }
+    public override Task<InfoRes> Info(InfoReq request, ServerCallContext context) => DescribeAsync();
 
-    private async Task<GetRes> ReadAsync(GetReq request, CancellationToken cancellationToken)
-    {
-        ReadConsistency consistency = request.Linearizable ? ReadConsistency.Linearizable : ReadConsistency.Local;
-        byte[]? value = await kv.GetAsync(request.Key.ToStringUtf8(), consistency, cancellationToken);
-        return new GetRes
-        {
-            Id = request.Id,
-            Found = value is not null,
-            Value = value is null ? ByteString.Empty : UnsafeByteOperations.UnsafeWrap(value)
-        };
-    }
+    protected static RpcException Unavailable(string reason) => new(new Status(StatusCode.Unavailable, reason));
+
+    protected static GetRes Answer(GetReq request, ByteString? value) =>
+        new() { Id = request.Id, Found = value is not null, Value = value ?? ByteString.Empty };
+
+    protected abstract ValueTask<PutRes> PutAsync(PutReq request);
+
+    protected abstract ValueTask<GetRes> GetAsync(GetReq request);
+
+    protected abstract Task<InfoRes> DescribeAsync();
 
     /// <summary>Starts every request on arrival, and writes the finished replies together before each flush.</summary>
     private static async Task PipelineAsync<TRequest, TAnswer>(
         IAsyncStreamReader<TRequest> requests,
         IServerStreamWriter<TAnswer> answers,
         ServerCallContext context,
-        Func<TRequest, CancellationToken, Task<TAnswer>> serve)
+        Func<TRequest, ValueTask<TAnswer>> serve)
     {
         var ready = Channel.CreateUnbounded<TAnswer>(new UnboundedChannelOptions { SingleReader = true });
         Task writer = WriteAsync();
@@ -100,7 +76,7 @@ internal sealed class KvService(IKeyValuesClient kv, ReplicatedNode node) : Kv.K
         {
             try
             {
-                ready.Writer.TryWrite(await serve(request, context.CancellationToken));
+                ready.Writer.TryWrite(await serve(request));
             }
             catch (Exception failure)
             {
@@ -122,7 +98,7 @@ internal sealed class KvService(IKeyValuesClient kv, ReplicatedNode node) : Kv.K
         {
             await foreach (TAnswer answer in ready.Reader.ReadAllAsync(context.CancellationToken))
             {
-                answers.WriteOptions = ready.Reader.TryPeek(out _) ? new WriteOptions(WriteFlags.BufferHint) : null;
+                answers.WriteOptions = ready.Reader.TryPeek(out _) ? Buffered : null;
                 await answers.WriteAsync(answer);
             }
         }

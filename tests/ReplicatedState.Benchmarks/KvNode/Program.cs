@@ -1,7 +1,5 @@
 using System.Globalization;
-using System.Net;
 using System.Runtime.InteropServices;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using ReplicatedState.AspNetCore;
 using ReplicatedState.Benchmarks;
 using ReplicatedState.Runtime.Node;
@@ -32,20 +30,8 @@ WebApplication node = nodeBuilder.Build();
 node.MapReplicatedState();
 await node.StartAsync();
 
-// The load generator speaks HTTP/2 without TLS, which needs a port of its own.
-WebApplicationBuilder frontBuilder = WebApplication.CreateSlimBuilder();
-frontBuilder.Logging.SetMinimumLevel(LogLevel.Warning);
-frontBuilder.WebHost.ConfigureKestrel(kestrel =>
-{
-    kestrel.Limits.Http2.MaxStreamsPerConnection = 4096;
-    kestrel.Listen(IPAddress.Loopback, kvPort + index, listen => listen.Protocols = HttpProtocols.Http2);
-});
-frontBuilder.Services.AddGrpc();
-frontBuilder.Services.AddSingleton(
-    new KvService(node.Services.GetRequiredService<IKeyValuesClient>(), node.Services.GetRequiredService<ReplicatedNode>()));
-WebApplication front = frontBuilder.Build();
-front.MapGrpcService<KvService>();
-await front.StartAsync();
+var service = new ReplicatedKv(node.Services.GetRequiredService<IKeyValuesClient>(), node.Services.GetRequiredService<ReplicatedNode>());
+WebApplication front = await service.ListenAsync(kvPort + index);
 
 // SIGUSR1, which has no name in PosixSignal: `kill -USR1` prints the costs since the last report, and so does SIGTERM at the end.
 var userSignal = (PosixSignal)(OperatingSystem.IsMacOS() ? 30 : 10);

@@ -1,0 +1,70 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net.Sockets;
+using Grpc.Core;
+
+namespace ReplicatedState.Benchmarks.Comparison;
+
+/// <summary>The running nodes of one system. They serve the load from a port on, and each other from five ports above.</summary>
+internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
+{
+    private const int PeerPortOffset = 5;
+
+    /// <summary>The CPU time of all nodes so far.</summary>
+    public TimeSpan Cpu => TimeSpan.FromTicks(Read(process => process.TotalProcessorTime.Ticks).Sum());
+
+    /// <summary>The largest resident memory of a node, in bytes.</summary>
+    public long Memory => Read(process => process.WorkingSet64).Max();
+
+    /// <summary>Reads <c>name,port,process id,…</c>.</summary>
+    public static Cluster Parse(string argument)
+    {
+        int[] numbers = [.. argument.Split(',').Skip(1).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+        return new Cluster(argument.Split(',')[0], numbers[0], numbers[1..]);
+    }
+
+    public bool Serves(Step step) => Name switch
+    {
+        "etcd" => step.Protocol == Protocol.Unary,
+        "hashicorp" => step.Protocol == Protocol.Own && step.Operation != Operation.Leased,
+        "dotnext" or "kommander" or "unreplicated" => step.Protocol != Protocol.Own,
+        _ => true,
+    };
+
+    public INode Connect(int node, Step step) => (Name, step.Protocol) switch
+    {
+        ("etcd", _) => new EtcdNode(INode.Channel(FirstPort + node)),
+        ("hashicorp", _) => new HashicorpNode(FirstPort + node),
+        (_, Protocol.Own) => new TypedNode(FirstPort + node, FirstPort + PeerPortOffset + node),
+        (_, Protocol.Streamed) => new StreamedNode(INode.Channel(FirstPort + node), step.Operation),
+        _ => new UnaryNode(INode.Channel(FirstPort + node)),
+    };
+
+    public async Task<int> FindLeaderAsync(Step step)
+    {
+        for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromMinutes(2); await Task.Delay(200))
+        {
+            for (int node = 0; node < Processes.Length; node++)
+            {
+                try
+                {
+                    using INode connection = Connect(node, step with { Protocol = Protocol.Unary });
+                    if (await connection.IsLeaderAsync())
+                        return node;
+                }
+                catch (Exception e) when (e is RpcException or SocketException)
+                {
+                    // The node is still starting.
+                }
+            }
+        }
+
+        throw new TimeoutException($"{Name} has had no leader for two minutes.");
+    }
+
+    private IEnumerable<long> Read(Func<Process, long> figure) => Processes.Select(id =>
+    {
+        using var process = Process.GetProcessById(id);
+        return figure(process);
+    });
+}

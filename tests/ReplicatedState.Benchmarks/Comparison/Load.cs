@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace ReplicatedState.Benchmarks.Comparison;
+
+/// <summary>One measurement of one system: calls a second, and the CPU time of a call in all its nodes and in this process.</summary>
+internal sealed record Load(double PerSecond, double ServerUs, double GeneratorUs)
+{
+    private const int ClientsPerConnection = 64;
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.4);
+    private static readonly byte[] Value = RandomNumberGenerator.GetBytes(256);
+
+    public static string[] Keys { get; } = [.. Enumerable.Range(0, 10_000).Select(i => $"key-{i:D12}")];
+
+    public static async Task<Load> MeasureAsync(Cluster cluster, Step step, TimeSpan duration)
+    {
+        int leader = await cluster.FindLeaderAsync(step);
+        INode[] nodes = [.. Enumerable.Range(0, step.Clients).Chunk(ClientsPerConnection).Select(_ => cluster.Connect(leader, step))];
+        long answered = 0, failed = 0;
+        bool isOver = false;
+        Task clients = Task.WhenAll(Enumerable.Range(0, step.Clients).Select(i => Task.Run(() => CallAsync(nodes[i % nodes.Length]))));
+        await Task.Delay(Settling);
+        (TimeSpan servers, TimeSpan own, long before) = (cluster.Cpu, Environment.CpuUsage.TotalTime, Volatile.Read(ref answered));
+        var time = Stopwatch.StartNew();
+        await Task.Delay(duration);
+        double calls = Volatile.Read(ref answered) - before;
+        var load = new Load(
+            calls / time.Elapsed.TotalSeconds,
+            (cluster.Cpu - servers).TotalMicroseconds / calls,
+            (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / calls);
+        Volatile.Write(ref isOver, true);
+        await Task.WhenAny(clients, Task.Delay(TimeSpan.FromSeconds(5)));
+        if (failed > 0)
+            Console.Error.WriteLine($"{failed} calls to {cluster.Name} failed, and aren't counted.");
+        Array.ForEach(nodes, node => node.Dispose());
+        return load;
+
+        async Task CallAsync(INode node)
+        {
+            while (!Volatile.Read(ref isOver))
+            {
+                Task call = node.CallAsync(step.Operation, Keys[Random.Shared.Next(Keys.Length)], Value);
+                await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Interlocked.Increment(ref call.IsCompletedSuccessfully ? ref answered : ref failed);
+                if (!call.IsCompletedSuccessfully)
+                    await Task.Delay(5);
+            }
+        }
+    }
+}

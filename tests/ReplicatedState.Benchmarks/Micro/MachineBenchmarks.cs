@@ -1,0 +1,40 @@
+using System.Buffers;
+using BenchmarkDotNet.Attributes;
+using MessagePack;
+
+namespace ReplicatedState.Benchmarks;
+
+/// <summary>The generated codec and dispatch, for a command with a value of 256 bytes.</summary>
+public class MachineBenchmarks
+{
+    public const string Key = "key-000000000001";
+    private readonly StateMachineDefinition _definition = StateMachineDefinition.Of<KeyValues>();
+    private readonly IStateMachine _machine = new KeyValues();
+    private readonly ArrayBufferWriter<byte> _command = new(1024);
+    private readonly ArrayBufferWriter<byte> _reply = new(1024);
+    private readonly byte[] _value = new byte[256];
+
+    public MachineBenchmarks() => Encode();
+
+    [Benchmark]
+    public void Encode()
+    {
+        _command.ResetWrittenCount();
+        var writer = new MessagePackWriter(_command);
+        KeyValuesWire.PutCommand.Write(ref writer, Key, _value);
+        writer.Flush();
+    }
+
+    [Benchmark]
+    public int Decode() => _definition.ValidateCommand(new ReadOnlySequence<byte>(_command.WrittenMemory));
+
+    [Benchmark]
+    public void Dispatch()
+    {
+        _reply.ResetWrittenCount();
+        var reader = new MessagePackReader(_command.WrittenMemory);
+        var writer = new MessagePackWriter(_reply);
+        _machine.Apply(ref reader, null!, ref writer); // the command takes no context
+        writer.Flush();
+    }
+}

@@ -1,0 +1,21 @@
+using System.Globalization;
+using ReplicatedState.Benchmarks;
+
+if (args is not [_, _, _, _, var directory, "dotnext" or "kommander" or "unreplicated"])
+{
+    Console.Error.WriteLine("usage: OtherNode <index> <raft base port> <kv base port> <nodes> <data dir> dotnext|kommander|unreplicated");
+    return 2;
+}
+
+int[] numbers = [.. args[..4].Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+int index = numbers[0];
+int[] ports = [.. Enumerable.Range(numbers[1], numbers[3])];
+Directory.CreateDirectory(directory);
+KvService service = args[5] switch
+{
+    "dotnext" => await DotNextKv.StartAsync(index, ports, directory),
+    "kommander" => await KommanderKv.StartAsync(index, ports, directory),
+    _ => new UnreplicatedKv(),
+};
+await (await service.ListenAsync(numbers[2] + index)).WaitForShutdownAsync();
+return 0;
