@@ -3,7 +3,7 @@ using ReplicatedState.Client;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 
-namespace ReplicatedState.AspNetCore.Tests.InProcess;
+namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 
 public sealed class InProcessCallTests : IRequestSink
 {
