@@ -11,7 +11,7 @@ namespace ReplicatedState.Client.Connections;
 /// </summary>
 /// <remarks>
 /// The stream accepts calls before the connection is open, so that they are sent as soon as it is. If it ends, the calls that were queued
-/// after the last message was handed to the transport end as <see cref="Delivery.NotSent"/>, all earlier ones as <see cref="Delivery.Lost"/>. Ids
+/// after the last message was written end as <see cref="Delivery.NotSent"/>, all earlier ones as <see cref="Delivery.Lost"/>. Ids
 /// only grow, so one number separates the two.
 /// </remarks>
 internal sealed class CallStream : IMessageReceiver, IDisposable

@@ -125,6 +125,23 @@ public sealed class LeaseReadTests
     }
 
     [Fact]
+    public void After_a_slow_lease_read_the_next_ones_leave_the_callers_thread_for_a_while()
+    {
+        TestCluster cluster = TestCluster.Formed(
+            1, raft: Leases, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<PausingTally>())]);
+        cluster.RunFor(50);
+        PausingTally.PauseOnce(() => cluster.RunFor(20));
+        Assert.True(IsAnsweredAtOnce());
+
+        Assert.False(IsAnsweredAtOnce());
+        cluster.RunFor(2000);
+        Assert.True(IsAnsweredAtOnce());
+        cluster.AssertAllCallsEnded();
+
+        bool IsAnsweredAtOnce() => cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease).IsComplete;
+    }
+
+    [Fact]
     public void No_lease_read_is_answered_during_a_leadership_transfer()
     {
         // Trap 39: once TimeoutNow is sent, its target may be elected at any time.

@@ -26,7 +26,7 @@ internal sealed class GroupMachineSlot
     private int _distrusts;
     private MachinePosition _seen;
 
-    /// <summary>True while the apply worker has the machine.</summary>
+    /// <summary>True while the apply worker has the machine. For other threads it is only a hint.</summary>
     public bool IsLent { get; private set; }
 
     /// <summary>False if the binary lacks the machine, and until its snapshot has been read.</summary>

@@ -22,6 +22,9 @@ internal sealed class Queries(
     CursorTable cursors,
     Completions completions)
 {
+    private const int SlowQueryPauseFactor = 100;
+    private long _slowUntilUs;
+
     /// <summary>
     /// Answers or refuses a query for which the current state is recent enough. False if the shard has to handle it. Any thread.
     /// </summary>
@@ -133,12 +136,18 @@ internal sealed class Queries(
     }
 
     /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
+    /// <remarks>The caller may be reading a stream with calls for other machines, so a busy or slow machine goes the long way.</remarks>
     private bool TryAnswerByPublishedLease(NodeRequest query)
     {
-        if (query.InPages || !node.Options.Advanced.ReadIndex || !lease.Holds(out HardState before) || !machine.HasApplied(before.Commit))
+        if (query.InPages || !node.Options.Advanced.ReadIndex || machine.IsLent || query.ArrivedUs < Volatile.Read(ref _slowUntilUs))
+            return false;
+        if (!lease.Holds(out HardState before) || !machine.HasApplied(before.Commit))
             return false;
         using FrameBuffer body = FrameBuffer.Rent();
         ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out _);
+        long tookUs = node.Clock.MonotonicUs - query.ArrivedUs;
+        if (tookUs >= node.Options.Raft.TickMs * 1000L)
+            Volatile.Write(ref _slowUntilUs, query.ArrivedUs + (tookUs * SlowQueryPauseFactor));
         if (!lease.Holds(out HardState after) || after.Term != before.Term)
             return false;
         Reply(query, new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied }, null);
