@@ -8,6 +8,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// node.json   the node's identity
 /// addresses.json  the last known addresses of the other members
 /// encodings.json  the encoding with which each machine last ran here
+/// keys        the data keys, if the log and the snapshots are encrypted
 /// LOCK        held by the process that uses it
 /// recovery    marks a recovery by force that isn't finished
 /// reserve     space that is freed when the device is nearly full
@@ -18,6 +19,8 @@ namespace ReplicatedState.Runtime.Storage;
 /// </remarks>
 public sealed class DataDirectory : IDisposable
 {
+    internal const string KeysName = "keys";
+
     private readonly IDisposable _lock;
     private readonly NodeIdentityFile _identity;
 
@@ -49,6 +52,9 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>The file with the encoding with which each machine last ran here.</summary>
     internal string EncodingsPath => System.IO.Path.Combine(Path, "encodings.json");
+
+    /// <summary>The file with the data keys.</summary>
+    internal string KeysPath => System.IO.Path.Combine(Path, KeysName);
 
     /// <summary>The file that reserves space for when the device is nearly full.</summary>
     internal string ReservePath => System.IO.Path.Combine(Path, "reserve");

@@ -13,8 +13,14 @@ namespace ReplicatedState.Runtime.Storage;
 internal sealed class NodeIdentityFile(IDisk disk, string path)
 {
     private const int Format = 1;
+
+    /// <summary>A release without encryption refuses this format. It would otherwise replicate encrypted entries as commands.</summary>
+    private const int EncryptedFormat = 101;
+
     private const int BytesMax = 64 * 1024;
     private static readonly JsonWriterOptions Indented = new() { Indented = true };
+
+    private string KeysPath => Path.Combine(Path.GetDirectoryName(path)!, DataDirectory.KeysName);
 
     public NodeIdentity? Read()
     {
@@ -32,15 +38,15 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
         }
     }
 
-    public void Write(NodeIdentity identity) => disk.Replace(path, Encode(identity));
+    public void Write(NodeIdentity identity) => disk.Replace(path, Encode(identity, disk.FileExists(KeysPath) ? EncryptedFormat : Format));
 
-    private static ReadOnlySpan<byte> Encode(NodeIdentity identity)
+    private static ReadOnlySpan<byte> Encode(NodeIdentity identity, int format)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer, Indented))
         {
             json.WriteStartObject();
-            json.WriteNumber("format", Format);
+            json.WriteNumber("format", format);
             json.WriteString("clusterGuid", identity.ClusterGuid?.ToString());
             json.WriteNumber("epoch", identity.Epoch);
             json.WriteString("raftId", identity.RaftId.ToString());
@@ -57,7 +63,11 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
     private NodeIdentity Decode(JsonElement root)
     {
         int format = root.GetProperty("format").GetInt32();
-        if (format != Format)
+        if (format == EncryptedFormat && !disk.FileExists(KeysPath))
+            throw new StorageFailedException(
+                $"The data is encrypted, and the file of its data keys is missing: {KeysPath}. "
+                + "Empty the data directory and let the node join again, or restore a backup.");
+        if (format is not (Format or EncryptedFormat))
         {
             throw new StorageFailedException(
                 $"The data directory was written in format {format}, and this version reads format {Format}: {path}. "

@@ -49,6 +49,14 @@ internal static class SnapshotFile
         return new StoredSnapshot(header, path, file.Length, ImmutableArray.Create(sha256));
     }
 
+    /// <summary>Reads and checks only the header.</summary>
+    /// <exception cref="InvalidSnapshotException">It is damaged.</exception>
+    public static SnapshotHeader ReadHeader(IStorageFile file)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        return ReadHeader(new Reader(file, hash, file.Length));
+    }
+
     /// <summary>The exception for a file that isn't what it was when it was finished.</summary>
     public static InvalidSnapshotException Damaged(string path, long offset, string why) => new(
         $"The snapshot is damaged: {path} at offset {offset}: {why}. Delete the file if an older snapshot and the log above it are there; "

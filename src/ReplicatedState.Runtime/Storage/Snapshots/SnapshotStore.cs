@@ -13,7 +13,7 @@ namespace ReplicatedState.Runtime.Storage;
 public sealed class SnapshotStore(IDisk disk, string directory)
 {
     internal const string UnfinishedSuffix = ".new";
-    private const string SnapshotSuffix = ".snap";
+    internal const string SnapshotSuffix = ".snap";
     private const string PartSuffix = ".part";
 
     /// <summary>Begins a snapshot of this node's own state.</summary>
@@ -110,6 +110,17 @@ public sealed class SnapshotStore(IDisk disk, string directory)
                 // It was replaced between the listing and now.
             }
         }
+    }
+
+    /// <summary>Writes a snapshot that the node doesn't keep: the file ends when it is disposed, or with the next start.</summary>
+    internal IStorageFile CreateTemporary(SnapshotHeader header, ulong unique, Action<SnapshotWriter> write)
+    {
+        disk.CreateDirectory(DirectoryOf(header.Group));
+        using var writer = new SnapshotWriter(disk, Path.Combine(DirectoryOf(header.Group), $"{unique:x16}{UnfinishedSuffix}"), header);
+        write(writer);
+        IStorageFile file = OpenFile(writer.Complete());
+        disk.Delete(file.Path);
+        return file;
     }
 
     /// <summary>Removes the snapshots below a position. Call it when the metadata of the snapshot there is durable.</summary>

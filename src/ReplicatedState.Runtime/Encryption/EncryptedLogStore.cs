@@ -1,0 +1,133 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Runtime.Encryption;
+
+/// <summary>Encrypts the payload of every entry before another store gets it.</summary>
+/// <remarks>
+/// Group, index, term, kind and time stay readable for that store, and are the payload's context: an entry that was changed or moved is
+/// refused. Each operation remains one write, so the store's promises about crashes hold unchanged.
+/// </remarks>
+internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long recordsMax = Cipher.RecordsMax / 2) : ILogStore
+{
+    private const int ContextBytes = 4 + 8 + 8 + 8 + 1;
+
+    private readonly Persist _entries = new();
+    private readonly PayloadSlab _buffer = new(new byte[256 * 1024]);
+    private Cipher? _writing;
+
+    public IReadOnlyList<GroupId> Groups => inner.Groups;
+
+    public StoredGroup Load(GroupId group) => inner.Load(group);
+
+    public void Write(GroupId group, Persist operation)
+    {
+        if (operation.Entries.Count == 0)
+        {
+            inner.Write(group, operation);
+            return;
+        }
+
+        Encrypt(group, operation.Entries);
+        inner.Write(group, WithEncryptedEntries(group, operation));
+        _entries.Entries.Clear();
+    }
+
+    public int Read(GroupId group, ulong from, Span<Entry> into, long bytesMax)
+    {
+        // The caller's limit is on plain bytes.
+        long overhead = (long)into.Length * Cipher.OverheadBytes;
+        int count = inner.Read(group, from, into, Math.Min(bytesMax, long.MaxValue - overhead) + overhead);
+        Cipher? cipher = null;
+        try
+        {
+            for (int i = 0; i < count; i++)
+            {
+                into[i] = Decrypt(group, into[i], ref cipher);
+                if ((bytesMax -= into[i].SizeBytes) < 0)
+                    return Math.Max(1, i);
+            }
+
+            return count;
+        }
+        finally
+        {
+            cipher?.Dispose();
+        }
+    }
+
+    public void Sync() => inner.Sync();
+
+    public void Compact(GroupId group, LogPosition newBase) => inner.Compact(group, newBase);
+
+    public void SetSnapshot(GroupId group, SnapshotMeta snapshot) => inner.SetSnapshot(group, snapshot);
+
+    public ulong TermAt(GroupId group, ulong index) => inner.TermAt(group, index);
+
+    public bool Maintain() => inner.Maintain();
+
+    public void Dispose()
+    {
+        _writing?.Dispose();
+        inner.Dispose();
+    }
+
+    private void Encrypt(GroupId group, List<Entry> entries)
+    {
+        // The other half of a key's records is left for the keys of snapshot files.
+        Cipher cipher = Use(_writing?.Records >= recordsMax ? keys.Renew() : keys.Current, ref _writing);
+        Span<byte> context = stackalloc byte[ContextBytes];
+        (PayloadSlab slab, int used) = (_buffer, 0);
+        foreach (Entry entry in entries)
+        {
+            int size = Cipher.OverheadBytes + entry.Payload.Length;
+            if (size > slab.Bytes.Length - used)
+                (slab, used) = (new PayloadSlab(new byte[size]), 0);
+            cipher.Encrypt(entry.Payload.Span, ContextOf(group, entry, context), keys.Entropy, slab.Bytes.AsSpan(used));
+            _entries.Entries.Add(new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, new Payload(slab, used, size)));
+            used += size;
+        }
+    }
+
+    /// <summary>The caller's operation isn't changed, because its shard may read it meanwhile.</summary>
+    private Persist WithEncryptedEntries(GroupId group, Persist operation)
+    {
+        if (operation is { HardState: null, TruncateFrom: null, Snapshot: null })
+            return _entries;
+        HardState hardState = operation.HardState ?? inner.Load(group).HardState;
+        if (operation.Snapshot is null)
+            return Persist.OfForcedEntries(hardState, CollectionsMarshal.AsSpan(_entries.Entries), operation.TruncateFrom);
+        // A snapshot removes all entries, so it needs no truncation.
+        Persist replacement = Persist.OfSnapshot(hardState, operation.Snapshot);
+        replacement.Entries.AddRange(_entries.Entries);
+        return replacement;
+    }
+
+    private Entry Decrypt(GroupId group, in Entry entry, ref Cipher? cipher) =>
+        keys.Find(Cipher.KeyIdOf(entry.Payload.Span)) is { } key
+        && Use(key, ref cipher).Decrypt(entry.Payload.Span, ContextOf(group, entry, stackalloc byte[ContextBytes])) is { } plain
+            ? new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, Payload.Of(plain))
+            : throw new LogReadException(
+                $"Entry {entry.Index} of group {group} was tampered with: it isn't what this node encrypted. "
+                + "Empty the data directory and let the node join again, or restore a backup.");
+
+    private static Cipher Use(EncryptionKey key, ref Cipher? cipher)
+    {
+        if (cipher?.Key == key)
+            return cipher;
+        cipher?.Dispose();
+        return cipher = new Cipher(key);
+    }
+
+    private static Span<byte> ContextOf(GroupId group, in Entry entry, Span<byte> context)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(context, group.Value);
+        BinaryPrimitives.WriteUInt64LittleEndian(context[4..], entry.Index);
+        BinaryPrimitives.WriteUInt64LittleEndian(context[12..], entry.Term);
+        BinaryPrimitives.WriteInt64LittleEndian(context[20..], entry.LogTimeMs);
+        context[28] = (byte)entry.Kind;
+        return context;
+    }
+}

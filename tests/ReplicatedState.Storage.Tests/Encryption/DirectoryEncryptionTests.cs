@@ -1,0 +1,136 @@
+using System.Buffers;
+using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Encryption;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Storage.ZoneTree;
+using ReplicatedState.Testing;
+
+namespace ReplicatedState.Storage.Tests.Encryption;
+
+public sealed class DirectoryEncryptionTests
+{
+    private static readonly EncryptionKey First = new(new byte[32]);
+    private static readonly EncryptionKey Second = new([.. Enumerable.Repeat((byte)2, 32)]);
+    private static readonly NodeIdentity Identity = new(Guid.AllBitsSet, 0, new RaftId(7), "n1");
+    private static readonly ZoneTreeLogStoreOptions Small = new() { ZeroFillBytes = 4096, BlockBytes = 1024, MergeOnOwnThread = false };
+
+    [Theory]
+    [InlineData("zonetree", "power")]
+    [InlineData("journal", "power")]
+    [InlineData("elsewhere", "power")]
+    [InlineData("zonetree", "sync")]
+    [InlineData("journal", "sync")]
+    [InlineData("journal", "write")]
+    public void After_a_fault_at_any_operation_the_next_start_has_all_data_and_no_plain_text(string store, string fault)
+    {
+        SimulatedDisk plain = Filled(store);
+        string expected = Start(plain, store);
+        Assert.True(HasSecret(plain, "/data/snap") && HasSecret(plain, store == "elsewhere" ? "/server" : "/data/raft"));
+
+        int at = 1;
+        for (; ; at++)
+        {
+            SimulatedDisk disk = plain.Copy((ulong)at);
+            disk.CutPowerAt = fault == "power" ? disk.Operations + at : null;
+            disk.FailSyncAt = fault == "sync" ? disk.Syncs + at : null;
+            disk.FailWriteAt = fault == "write" ? disk.Writes + at : null;
+            Exception? failure = Record.Exception(() => Start(disk, store, First) + Start(disk, store, Second, First));
+            if (!disk.IsOff && disk.FailedSyncs + disk.FailedWrites == 0)
+            {
+                Assert.Null(failure);
+                break;
+            }
+
+            (disk.CutPowerAt, disk.FailSyncAt, disk.FailWriteAt) = (null, null, null);
+            if (disk.IsOff)
+                disk.PowerOn();
+            else
+                disk.KillProcess();
+            Assert.Equal(expected, Start(disk, store, Second, First));
+            disk.CutPower();
+            disk.PowerOn();
+            Assert.Equal(expected, Start(disk, store, Second));
+            Assert.False(HasSecret(disk, "/data"), $"plain text after a fault at {at}");
+            Assert.Equal(store == "elsewhere", disk.FileExists("/data/raft/link"));
+        }
+
+        Assert.True(at > 20);
+    }
+
+    [Fact]
+    public void With_a_damaged_snapshot_the_log_that_can_replace_it_is_kept()
+    {
+        SimulatedDisk disk = Filled("journal");
+        string expected = Start(disk, "journal");
+        disk.FlipBit("/data/snap/1/2-4.snap", 30, 0);
+
+        Assert.Contains("can't be encrypted", Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
+        disk.FlipBit("/data/snap/1/2-4.snap", 30, 0);
+        Assert.Equal(expected, Start(disk, "journal"));
+    }
+
+    /// <summary>The store "elsewhere" stands for a database: its content outlasts the files in the data directory.</summary>
+    private static ILogStore Open(IDisk disk, string store) => store == "zonetree"
+        ? ZoneTreeLogStore.Open(disk, "/data/raft", Small)
+        : JournalLogStore.Open(disk, store == "journal" ? "/data/raft" : "/server", new JournalLogStoreOptions { ZeroFillBytes = 4096 });
+
+    /// <summary>Groups without a snapshot, with entries on both sides of one, with none after it, and with nothing but a vote.</summary>
+    private static SimulatedDisk Filled(string kind)
+    {
+        var disk = new SimulatedDisk(1);
+        using var directory = DataDirectory.Open(disk, "/data");
+        directory.WriteIdentity(Identity);
+        using ILogStore store = Open(disk, kind);
+        foreach (uint number in (uint[])[0, 1, 2])
+        {
+            var group = new GroupId(number);
+            Entry[] entries = [.. Enumerable.Range(1, 8).Select(i => new Entry((ulong)i, 2, EntryKind.Command, i, Payload.Of(Secret(i))))];
+            store.Write(group, Persist.OfFirstEntries(new HardState(3, new RaftId(9), 6 + number), entries, null));
+            if (number == 0)
+                continue;
+            var meta = new SnapshotMeta(4 * number, 2, Configuration.Of([Identity.RaftId]), 1, 4);
+            using SnapshotWriter writer = new SnapshotStore(disk, "/data/snap").Create(new SnapshotHeader(default, group, meta, "m", 1));
+            writer.Write(Secret(0));
+            writer.Complete();
+            store.SetSnapshot(group, meta);
+            store.Compact(group, new LogPosition(2, 2));
+        }
+
+        store.Write(new GroupId(3), new Persist { HardState = new HardState(5, new RaftId(9), 0) });
+        store.Sync();
+        disk.Replace("/data/snap/1/2-9.snap.00.part", Secret(9));
+        disk.CreateDirectory("/data/raft");
+        if (kind == "elsewhere")
+            disk.Replace("/data/raft/link", "/server"u8);
+        return disk;
+
+        static byte[] Secret(int number) => Encoding.ASCII.GetBytes($"secret {number}");
+    }
+
+    /// <summary>Opens the directory as a node does, and describes all that a node needs of it.</summary>
+    private static string Start(SimulatedDisk disk, string kind, params EncryptionKey[] keys)
+    {
+        using var directory = DataDirectory.Open(disk, "/data");
+        var protection = DataProtection.Start(
+            directory, directory.ReadIdentity()!, keys, _ => Open(disk, kind), static _ => { }, new SeededRandom((ulong)disk.Operations),
+            new EncryptionLog(NullLogger.Instance));
+        using ILogStore store = protection.Over(Open(disk, kind));
+        var snapshots = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
+        return string.Join('\n', store.Groups.Select(group =>
+        {
+            (HardState hardState, _, ulong last, SnapshotMeta meta) = store.Load(group);
+            string file = Convert.ToHexString([.. snapshots.Find(group, meta.Position)?.Sha256 ?? []]);
+            return $"{group} {hardState} {meta} {file} " + string.Concat(store.Range(group, meta.Index, last)
+                .Select(static entry => $"{entry} {entry.LogTimeMs} {Encoding.ASCII.GetString(entry.Payload.Span)}"));
+        }));
+    }
+
+    private static bool HasSecret(SimulatedDisk disk, string folder) =>
+        disk.ListDirectories(folder).Any(name => HasSecret(disk, $"{folder}/{name}")) || disk.ListFiles(folder).Any(name =>
+        {
+            using IStorageFile file = disk.Open($"{folder}/{name}", FileOpenMode.Existing);
+            return file.Pieces().Any(static piece => piece.Span.IndexOf("secret"u8) >= 0);
+        });
+}

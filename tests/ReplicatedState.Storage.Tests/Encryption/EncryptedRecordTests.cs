@@ -1,0 +1,122 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Encryption;
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Testing;
+
+namespace ReplicatedState.Storage.Tests.Encryption;
+
+public sealed class EncryptedRecordTests
+{
+    private static readonly EncryptionKey Master = new(new byte[32]);
+    private static readonly GroupId Group = new(1);
+    private readonly SimulatedDisk _disk = new(1);
+
+    public static TheoryData<string> Checks => [.. LogStoreConformance.Checks];
+
+    [Theory]
+    [MemberData(nameof(Checks))]
+    public void The_encrypting_store_conforms(string check) => new LogStoreConformance(() => Open(_disk)).Run(check);
+
+    [Theory]
+    [InlineData("payload")]
+    [InlineData("plain")]
+    [InlineData("index")]
+    [InlineData("term")]
+    [InlineData("kind")]
+    [InlineData("time")]
+    [InlineData("group")]
+    public void An_entry_that_was_changed_below_the_encryption_is_refused(string part)
+    {
+        var inner = new MemoryLogStore();
+        using var store = new EncryptedLogStore(inner, KeysOn(_disk));
+        store.Rewrite(Group, default, SnapshotMeta.None, [Command(1), Command(2)]);
+        Assert.Equal(2, store.Range(Group, 0, 2).Count());
+        byte[] record = inner.Range(Group, 0, part == "index" ? 2UL : 1).Last().Payload.Span.ToArray();
+        record[^1] ^= (byte)(part == "payload" ? 1 : 0);
+        GroupId group = part == "group" ? new GroupId(2) : Group;
+        var changed = new Entry(
+            1, part == "term" ? 2UL : 1, part == "kind" ? EntryKind.NoOp : EntryKind.Command, part == "time" ? 1 : 0,
+            part == "plain" ? Command(1).Payload : Payload.Of(record));
+        inner.Rewrite(group, default, SnapshotMeta.None, [changed]);
+
+        LogReadException refusal = Assert.Throws<LogReadException>(() => store.Range(group, 0, 1).First());
+        Assert.Contains($"Entry 1 of group {group} was tampered with", refusal.Message);
+    }
+
+    [Fact]
+    public void Each_opening_and_the_limit_of_records_begin_a_new_data_key_and_no_nonce_repeats()
+    {
+        var inner = new MemoryLogStore();
+        for (ulong index = 1; index <= 6;)
+        {
+            var store = new EncryptedLogStore(inner, KeysOn(_disk), recordsMax: 2);
+            for (int i = 0; i < 3; i++)
+                store.Write(Group, new Persist { Entries = { Command(index++) } });
+        }
+
+        Entry[] stored = [.. inner.Range(Group, 0, 6)];
+        Assert.Equal([2, 1, 2, 1], stored.CountBy(static entry => Cipher.KeyIdOf(entry.Payload.Span)).Select(static key => key.Value));
+        Assert.Distinct(stored.Select(static entry => Convert.ToHexString(entry.Payload.Span[8..20])));
+        StorageFailedException foreign =
+            Assert.Throws<StorageFailedException>(() => KeyRing.Read(_disk, "/data/keys", new RaftId(2), [Master], new SystemEntropy()));
+        Assert.Contains("another node", foreign.Message);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(FileEncryptor.BlockBytes - 1)]
+    [InlineData(FileEncryptor.BlockBytes)]
+    [InlineData((3 * FileEncryptor.BlockBytes) + 1)]
+    public void A_file_is_read_as_it_was_written(int size)
+    {
+        byte[] content = new byte[size];
+        new Random(1).NextBytes(content);
+        var encrypted = new EncryptedDisk(_disk, KeysOn(_disk));
+        encrypted.Replace("/data/file", content);
+
+        Assert.Equal(content, Read(encrypted));
+        Assert.Equal(FileEncryptor.SizeFor(size), Read(_disk).Length);
+    }
+
+    [Fact]
+    public void A_file_that_was_cut_extended_reordered_mixed_or_replaced_is_refused()
+    {
+        var encrypted = new EncryptedDisk(_disk, KeysOn(_disk));
+        byte[] content = new byte[(2 * FileEncryptor.BlockBytes) + 5];
+        encrypted.Replace("/data/file", content);
+        byte[] other = Read(_disk);
+        encrypted.Replace("/data/file", content);
+        byte[] file = Read(_disk);
+        const int first = FileEncryptor.HeaderBytes, second = first + FileEncryptor.RecordBytes, last = second + FileEncryptor.RecordBytes;
+        byte[][] changes =
+        [
+            file[..last], file[..^1], [.. file, 0], [.. file[..second], .. file[last..]], [.. file[..second], .. other[second..]],
+            [.. file[..first], .. file[second..last], .. file[first..second], .. file[last..]], content,
+        ];
+
+        Assert.All(changes, changed =>
+        {
+            _disk.Replace("/data/file", changed);
+            Assert.Contains("/data/file was tampered with", Assert.Throws<InvalidSnapshotException>(() => Read(encrypted)).Message);
+        });
+    }
+
+    private static byte[] Read(IDisk disk)
+    {
+        using IStorageFile file = disk.Open("/data/file", FileOpenMode.Existing);
+        return [.. file.Pieces().SelectMany(static piece => piece.ToArray())];
+    }
+
+    private static Entry Command(ulong index) => new(index, 1, EntryKind.Command, 0, Payload.Of(new byte[50]));
+
+    private static KeyRing KeysOn(SimulatedDisk disk)
+    {
+        disk.CreateDirectory("/data");
+        return KeyRing.Read(disk, "/data/keys", new RaftId(1), [Master], new SystemEntropy())
+            ?? new KeyRing(disk, "/data/keys", new RaftId(1), Master, new SystemEntropy());
+    }
+
+    private static EncryptedLogStore Open(SimulatedDisk disk) =>
+        new(JournalLogStore.Open(disk, "/data/raft", new JournalLogStoreOptions { ZeroFillBytes = 4096 }), KeysOn(disk));
+}
