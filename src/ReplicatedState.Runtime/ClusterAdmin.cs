@@ -102,27 +102,16 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
     /// <param name="cancellationToken">Ends the waiting.</param>
     /// <exception cref="NoLeaderException">No leader confirmed that this node's state is recent.</exception>
     /// <exception cref="AdministrationRefusedException">A machine doesn't run here, or its state isn't trusted.</exception>
-    public async ValueTask<Backup> OpenBackupAsync(bool allowStale = false, CancellationToken cancellationToken = default)
-    {
-        NodeParts parts = node.RunningParts;
-        if (parts.View.State.ClusterId is null)
-            throw new NoLeaderException(parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.");
-        var indexes = new SortedDictionary<GroupId, ulong>();
-        foreach (ClusterGroup group in parts.View.State.Groups.Values)
-            indexes[group.Id] = await SnapshotAsync(group.Name).ConfigureAwait(false);
-        // The records come last, so that they know the machine versions of the other snapshots.
-        indexes[GroupId.System] = await SnapshotAsync(SystemMachine.MachineName).ConfigureAwait(false);
-        return parts.Data.OpenBackup(indexes);
+    public ValueTask<Backup> OpenBackupAsync(bool allowStale = false, CancellationToken cancellationToken = default) =>
+        OpenAsync(withLog: false, allowStale, cancellationToken);
 
-        async Task<ulong> SnapshotAsync(string group)
-        {
-            ulong recent = allowStale
-                ? 0
-                : await ReadBarrier.PassAsync(node, parts.Node, group, TimeoutMs).WaitAsync(cancellationToken).ConfigureAwait(false);
-            var order = new AdministrationOrder(AdministrationAction.TakeSnapshot) { Group = group, IndexMin = recent };
-            return (await AskAsync(order, cancellationToken).ConfigureAwait(false)).Index;
-        }
-    }
+    /// <summary>
+    /// Opens the newest snapshot of every group and the log since then as one file, which can be restored to any of these entries. It holds
+    /// every write that was acknowledged before the call. The log is applied to a copy of each state, which needs memory for that copy.
+    /// </summary>
+    /// <inheritdoc cref="OpenBackupAsync"/>
+    public ValueTask<Backup> OpenBackupWithLogAsync(bool allowStale = false, CancellationToken cancellationToken = default) =>
+        OpenAsync(withLog: true, allowStale, cancellationToken);
 
     /// <summary>Describes entries of this node's log. It reads from the disk on the caller's thread, at most about 4 MiB.</summary>
     /// <param name="group">The machine instance, "system" for group 0; null for the only machine.</param>
@@ -134,6 +123,63 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(count, 1);
         return node.RunningParts.Data.ReadLog(group, from, count, withArguments);
+    }
+
+    private async ValueTask<Backup> OpenAsync(bool withLog, bool allowStale, CancellationToken cancellationToken)
+    {
+        NodeParts parts = node.RunningParts;
+        if (parts.View.State.ClusterId is null)
+            throw new NoLeaderException(parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.");
+        BackupBuilder backup = parts.BeginBackup();
+        try
+        {
+            if (withLog)
+                backup.HoldLog();
+            foreach (ClusterGroup group in parts.View.State.Groups.Values)
+                await AddAsync(group.Id, group.Name, withLog).ConfigureAwait(false);
+            // The records come last, so that they know the machine versions of the other groups.
+            await AddAsync(GroupId.System, SystemMachine.MachineName, hasLog: false).ConfigureAwait(false);
+            return backup.Finish(allowStale, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            backup.Dispose();
+            if (failure is LogReadException or InvalidSnapshotException or TimeoutException)
+                throw new AdministrationRefusedException(AdministrationRefusal.Rejected, $"The backup failed: {failure.Message}");
+            throw;
+        }
+
+        async Task AddAsync(GroupId id, string group, bool hasLog)
+        {
+            ulong recent = allowStale
+                ? 0
+                : await ReadBarrier.PassAsync(node, parts.Node, group, TimeoutMs).WaitAsync(cancellationToken).ConfigureAwait(false);
+            var order = new AdministrationOrder(AdministrationAction.TakeSnapshot) { Group = group, IndexMin = recent };
+            if (hasLog)
+                await AddLogAsync(backup, group, cancellationToken).ConfigureAwait(false);
+            else
+                backup.AddSnapshot(id, (await AskAsync(order, cancellationToken).ConfigureAwait(false)).Index);
+        }
+    }
+
+    private async Task AddLogAsync(BackupBuilder backup, string group, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(TimeoutMs);
+        try
+        {
+            GroupStatus end;
+            while (!backup.TryAddLog(end = await StateInspection.RunAsync(node.Carry, group).WaitAsync(limit.Token).ConfigureAwait(false)))
+                await PauseAsync().ConfigureAwait(false);
+            while (!backup.IsWritten(end))
+                await PauseAsync().ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException($"The state and the log of '{group}' couldn't be read within {TimeoutMs} ms.");
+        }
+
+        Task PauseAsync() => Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, limit.Token);
     }
 
     private static string Named(string name)

@@ -2,6 +2,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Encodings;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Memory;
@@ -38,6 +39,7 @@ internal sealed class NodeParts
     /// <param name="services">Everything outside the node.</param>
     /// <param name="machines">The application's machines.</param>
     /// <param name="directory">The open data directory.</param>
+    /// <param name="protection">Its encryption.</param>
     /// <param name="store">The open log store.</param>
     /// <param name="identity">The node's identity.</param>
     /// <param name="noRoom">Why the device has no room for writes; null if it has.</param>
@@ -47,6 +49,7 @@ internal sealed class NodeParts
         NodeServices services,
         IReadOnlyList<MachineRegistration> machines,
         DataDirectory directory,
+        DataProtection protection,
         ILogStore store,
         NodeIdentity identity,
         string? noRoom,
@@ -55,6 +58,7 @@ internal sealed class NodeParts
         _services = services;
         _directory = directory;
         _store = store;
+        Protection = protection;
         _audit = new OrderAudit(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Audit"), options));
         var log = new NodeLog(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Node"), options));
         Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log);
@@ -68,7 +72,7 @@ internal sealed class NodeParts
         var sender = new PeerSender(Node, Peers);
         var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath));
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
-        var files = new SnapshotStore(services.Disk, directory.SnapshotPath);
+        var files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
         var lostEntries = new LostEntriesGuard(Node, View, distrust, queue);
         var spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
         if (noRoom is not null)
@@ -151,7 +155,9 @@ internal sealed class NodeParts
 
     public StorageWorker Storage { get; }
 
-    public NodeData Data => new(Node, View, Groups, Machines, _directory, _store);
+    public DataProtection Protection { get; }
+
+    public NodeData Data => new(Groups, Machines, _store);
 
     public ShardSet Shards { get; }
 
@@ -169,6 +175,9 @@ internal sealed class NodeParts
         _services.Transport.Start(_receiver);
         Supervisor.Start(_services.Scheduler);
     }
+
+    /// <summary>Begins a backup. Any thread.</summary>
+    public BackupBuilder BeginBackup() => new(Node, View, Groups, Machines, _directory, Protection, _store, _services.Entropy);
 
     /// <summary>Requests a change of the cluster. Any thread.</summary>
     public void Administer(AdministrationRequest request) => _administrator.Submit(_audit.Watch(request));

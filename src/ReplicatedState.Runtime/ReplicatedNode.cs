@@ -1,6 +1,7 @@
 using System.Buffers;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Options;
@@ -10,6 +11,7 @@ using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Node;
 
@@ -156,9 +158,12 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
             RecoveryMarkerFile.RefuseUnfinished(directory);
             string? noRoom = SpaceReserve.GiveUpWhereLow(directory, _options.Storage, _services.Entropy);
             NodeIdentity identity = IdentifyOrFormat(directory);
-            store = _services.OpenLogStore(directory);
+            var protection = DataProtection.Start(
+                directory, identity, _options.Storage.MasterKeys, _services.OpenLogStore,
+                plain => ClusterFormation.RefuseForgottenCluster(directory, plain, identity), _services.Entropy, EncryptionLog);
+            store = protection.Over(_services.OpenLogStore(directory));
             ClusterFormation.RefuseForgottenCluster(directory, store, identity);
-            var parts = new NodeParts(_options, _services, _machines, directory, store, identity, noRoom, OnClosed);
+            var parts = new NodeParts(_options, _services, _machines, directory, protection, store, identity, noRoom, OnClosed);
             _startedAtMs = _services.Clock.MonotonicMs;
             _calls = new CallIntake(parts);
             _parts = parts;
@@ -184,6 +189,8 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         {
             NodeOptions adjusted = _options.Adjust(wanted);
             adjusted.Validate();
+            if (_parts is { Node.IsStopped: false })
+                _parts.Protection.Rotate(adjusted.Storage.EncryptionKey, EncryptionLog);
             _options = adjusted;
             if (_parts is { } parts)
                 parts.Node.Options = adjusted;
@@ -305,6 +312,8 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     }
 
     internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
+
+    private EncryptionLog EncryptionLog => new(new NodeScopeLogger(_services.Loggers.CreateLogger("ReplicatedState.Node"), _options));
 
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 

@@ -3,6 +3,7 @@ using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Cli.Connection;
 using ReplicatedState.Cli.Output;
 using ReplicatedState.Client;
+using ReplicatedState.Runtime.Encryption;
 
 namespace ReplicatedState.Cli;
 
@@ -28,10 +29,18 @@ internal static class GlobalOptions
     private static readonly Option<string> KeyFile = Text("--key-file", "file", "Its private key, if that has a file of its own.");
     private static readonly Option<string> KeyPassword = Text("--key-password", "password", "The password of the private key.");
 
+    private static readonly Option<string[]> EncryptionKeys = new("--encryption-key")
+    {
+        Description = "For encrypted files: file:PATH, env:NAME or base64. May be repeated. [RSCTL_ENCRYPTION_KEY]",
+        HelpName = "key",
+        Recursive = true,
+    };
+
     public static void AddTo(RootCommand root)
     {
         foreach (Option option in (Option[])[Endpoint, Format, Timeout, ApiKey, ApiKeyFile, CaFile, CertFile, KeyFile, KeyPassword])
             root.Options.Add(option);
+        root.Options.Add(EncryptionKeys);
     }
 
     public static Printer PrinterOf(ParseResult parsed) => new(parsed.GetValue(Format) == "json");
@@ -55,14 +64,27 @@ internal static class GlobalOptions
         string Value(Option<string> option) => parsed.GetValue(option) ?? Variable(option.Name) ?? "";
     }
 
+    public static EncryptionKey[] KeysOf(ParseResult parsed)
+    {
+        string?[] sources = parsed.GetValue(EncryptionKeys) is { Length: > 0 } given ? [.. given] : [Variable(EncryptionKeys.Name)];
+        try
+        {
+            return [.. sources.OfType<string>().Select(static source => EncryptionKey.Read(source))];
+        }
+        catch (FormatException error)
+        {
+            throw new ToolException(ExitCode.Usage, $"{EncryptionKeys.Name}: {error.Message}.");
+        }
+    }
+
     /// <summary>Reads a duration as the configuration of a node has it.</summary>
-    public static TimeSpan DurationOf(Option option, string text)
+    public static TimeSpan DurationOf(Option option, string text, bool isAge = false)
     {
         try
         {
-            return Duration.Parse(text) is var value && value > TimeSpan.Zero && value <= TimeSpan.FromDays(1)
+            return Duration.Parse(text) is var value && value > TimeSpan.Zero && (isAge || value <= TimeSpan.FromDays(1))
                 ? value
-                : throw new FormatException($"'{text}' must be more than 0 and at most a day");
+                : throw new FormatException($"'{text}' must be more than 0{(isAge ? "" : " and at most a day")}");
         }
         catch (FormatException error)
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using ReplicatedState.Cli.Connection;
 using ReplicatedState.Cli.Output;
+using ReplicatedState.Runtime.Encryption;
 
 namespace ReplicatedState.Cli;
 
@@ -13,6 +14,9 @@ internal sealed class Invocation(ParseResult parsed, CancellationToken cancellat
 
     /// <summary>Made on first use, so that commands for files don't depend on the settings for a cluster.</summary>
     public ClusterConnection Cluster => _cluster ??= GlobalOptions.ConnectionOf(parsed, cancellation);
+
+    /// <summary>The master keys for encrypted files.</summary>
+    public EncryptionKey[] Keys => field ??= GlobalOptions.KeysOf(parsed);
 
     public CancellationToken Cancellation => cancellation;
 

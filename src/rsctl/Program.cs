@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ReplicatedState.Cli;
+using ReplicatedState.Cli.Backups;
 using ReplicatedState.Cli.Cluster;
 using ReplicatedState.Cli.Diagnosis;
 using ReplicatedState.Cli.Recover;
@@ -12,6 +13,8 @@ var root = new RootCommand("Administers a cluster of ReplicatedState nodes.")
     LeaderCommand.Create(),
     NodeCommand.Create(),
     SnapshotCommand.Create(),
+    BackupCommand.Create(),
+    ReplayCommand.Create(),
     UpgradeCommand.Create(),
     new Command("check", "Checks a disk, or the states of the replicas.") { CheckDisk.Create(), CheckState.Create() },
     new Command("log", "Reads the replicated log.") { DumpLog.Create() },

@@ -15,6 +15,9 @@ public sealed record GroupGenesis(UInt128 Secret, int MachineVersion, SessionLim
     /// </summary>
     internal int BehaviorLevel { get; init; } = BehaviorLevels.Oldest;
 
+    /// <summary>The secret for entries that were restored from a backup; null if there are none.</summary>
+    internal EarlierSecret? Earlier { get; init; }
+
     /// <summary>The settings of the system group, which no entry creates.</summary>
     public static GroupGenesis System { get; } = new(UInt128.Zero, 1, SessionLimits.Default);
 }

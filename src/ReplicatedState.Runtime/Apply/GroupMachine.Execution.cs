@@ -88,7 +88,7 @@ public sealed partial class GroupMachine
         status = ReplyStatus.Ok;
         localMessage = null;
         int version = MachineVersion;
-        _context.Begin(_secret, entry.Index, entry.Term, ordinal, entry.LogTimeMs, version, caller, timer, InEffect.Level);
+        _context.Begin(SecretAt(entry.Index), entry.Index, entry.Term, ordinal, entry.LogTimeMs, version, caller, timer, InEffect.Level);
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         try
         {
@@ -219,12 +219,15 @@ public sealed partial class GroupMachine
         for (next = MachineVersion + 1; next <= version.Machine; next++)
         {
             // Commands and timers have no negative ordinals, so a migration gets ids and random numbers of its own.
-            _context.Begin(_secret, index, term, ordinal: -next, logTimeMs, next, CommandHeader.Anonymous, timer: null, version.Level);
+            _context.Begin(
+                SecretAt(index), index, term, ordinal: -next, logTimeMs, next, CommandHeader.Anonymous, timer: null, version.Level);
             machine = StateMigration.Run(_definition, machine, next, _context);
         }
 
         return machine;
     }
+
+    private UInt128 SecretAt(ulong index) => _earlier?.At(index) ?? _secret;
 
     private void CommitEffects(in Entry entry)
     {

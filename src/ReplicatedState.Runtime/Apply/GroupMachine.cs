@@ -26,6 +26,7 @@ public sealed partial class GroupMachine
     private readonly GroupId _group;
     private readonly StateMachineDefinition _definition;
     private readonly UInt128 _secret;
+    private readonly EarlierSecret? _earlier;
     private readonly IApplyObserver _observer;
     private readonly CommandContext _context = new();
     private readonly CallerNames _callers = new();
@@ -44,6 +45,7 @@ public sealed partial class GroupMachine
         _group = group;
         _definition = definition;
         _secret = genesis.Secret;
+        _earlier = genesis.Earlier;
         _observer = observer;
         _laterQueries = definition.Manifest.Queries
             .Where(static query => query.Since > 1)

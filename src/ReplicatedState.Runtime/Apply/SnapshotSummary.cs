@@ -43,7 +43,7 @@ public sealed record SnapshotSummary(
         }
     }
 
-    private static SnapshotSummary Read(StoredSnapshot file, in ReadOnlySequence<byte> content)
+    internal static SnapshotSummary Read(StoredSnapshot file, in ReadOnlySequence<byte> content)
     {
         var reader = new MessagePackReader(content);
         int parts = reader.ReadArrayHeader();

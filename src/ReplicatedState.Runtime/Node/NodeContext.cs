@@ -16,6 +16,7 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     private NodeIdentity _identity = identity;
     private NodeFailure? _failure;
     private bool _isStopped;
+    private int _backups;
 
     /// <summary>Raised when the node stops, so that waiting actors notice.</summary>
     public event Action? Stopping;
@@ -55,9 +56,16 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Whether an operator has drained the node, so that it leads only if no other voter can. Any thread.</summary>
     public bool IsDrained { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether a backup reads the log, so that compaction waits. Any thread.</summary>
+    public bool IsLogHeld => Volatile.Read(ref _backups) > 0;
+
     /// <summary>The message for waiting callers when the node stops.</summary>
     public string StopSentence =>
         Failure is null ? $"Node {Options.Name} is stopping." : $"Node {Options.Name} stopped itself: {Failure.Sentence}";
+
+    public void HoldLog() => Interlocked.Increment(ref _backups);
+
+    public void ReleaseLog() => Interlocked.Decrement(ref _backups);
 
     /// <summary>Stops all parts. The shards end everything that waits.</summary>
     public void Stop()

@@ -10,6 +10,7 @@ namespace ReplicatedState.Runtime.Node;
 public sealed record NodeServices
 {
     /// <summary>Opens the log store in the open data directory. The node disposes it.</summary>
+    /// <remarks>A node that begins to encrypt opens and disposes its store several times.</remarks>
     public required Func<DataDirectory, ILogStore> OpenLogStore { get; init; }
 
     /// <summary>The file system of the data directory.</summary>

@@ -67,7 +67,8 @@ public sealed record NodeOptions
 
     /// <summary>
     /// Returns these options with those values of <paramref name="wanted"/> that a running node can take over: when snapshots are taken,
-    /// how much of the log is kept, how entries are batched, the rate of snapshots, <see cref="Advanced"/> and <see cref="Telemetry"/>.
+    /// how much of the log is kept, how entries are batched, the rate of snapshots, the encryption key, <see cref="Advanced"/> and
+    /// <see cref="Telemetry"/>.
     /// </summary>
     public NodeOptions Adjust(NodeOptions wanted)
     {
@@ -83,6 +84,7 @@ public sealed record NodeOptions
                 ReplicationBatchSize = wanted.Raft.ReplicationBatchSize,
             },
             Transport = Transport with { SnapshotBytesPerSecond = wanted.Transport.SnapshotBytesPerSecond },
+            Storage = Storage.Adjust(wanted.Storage),
             Advanced = wanted.Advanced,
             Telemetry = wanted.Telemetry,
         };

@@ -1,3 +1,5 @@
+using ReplicatedState.Runtime.Encryption;
+
 namespace ReplicatedState.Runtime.Options;
 
 /// <summary>The <c>storage.*</c> keys that the node itself uses. The host that creates the node chooses the log store.</summary>
@@ -42,6 +44,23 @@ public sealed record StorageOptions
 
     /// <summary>How often the node checks the free space, in milliseconds. Default: 1,000.</summary>
     public int SpaceCheckIntervalMs { get; init; } = 1000;
+
+    /// <summary>
+    /// <c>security.encryption_key</c>: the master key for the log, the snapshots and backups. A node that has plain data encrypts it when
+    /// it starts. Null, the default: no encryption.
+    /// </summary>
+    public EncryptionKey? EncryptionKey { get; init; }
+
+    /// <summary><c>security.previous_encryption_key</c>: the key that the data may still have when the node starts.</summary>
+    public EncryptionKey? PreviousEncryptionKey { get; init; }
+
+    internal EncryptionKey[] MasterKeys =>
+        EncryptionKey is null ? [] : PreviousEncryptionKey is null ? [EncryptionKey] : [EncryptionKey, PreviousEncryptionKey];
+
+    /// <summary>A running node can change its key, but can't begin or end to encrypt.</summary>
+    internal StorageOptions Adjust(StorageOptions wanted) => EncryptionKey is null || wanted.EncryptionKey is null
+        ? this
+        : this with { EncryptionKey = wanted.EncryptionKey, PreviousEncryptionKey = wanted.PreviousEncryptionKey };
 
     internal void Validate()
     {

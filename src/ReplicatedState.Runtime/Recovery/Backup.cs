@@ -1,42 +1,79 @@
-using ReplicatedState.Runtime.Storage;
+using System.Security.Cryptography;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Encryption;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Recovery;
 
-/// <summary>The snapshots of all groups of a node, to be written as one file. Used by one thread at a time.</summary>
-/// <remarks>The snapshots stay readable, and take their space on the disk, until this is disposed.</remarks>
+/// <summary>The state of all groups of a node, to be written as one file. Used by one thread at a time.</summary>
+/// <remarks>Its snapshots and entries stay readable, and take their space on the disk, until this is disposed.</remarks>
 public sealed class Backup : IDisposable
 {
-    private readonly byte[] _header;
-    private readonly IReadOnlyList<IStorageFile> _files;
+    private readonly IEnumerable<ReadOnlyMemory<byte>> _pieces;
+    private readonly IDisposable _source;
 
-    internal Backup(BackupHeader header, IReadOnlyList<IStorageFile> files)
+    internal Backup(
+        BackupSummary summary,
+        BackupHeader header,
+        IEnumerable<ReadOnlyMemory<byte>> parts,
+        EncryptionKey? key,
+        IEntropy entropy,
+        IDisposable source)
     {
-        _header = header.Encode();
-        _files = files;
-        Length = _header.Length + header.Lengths.Sum();
+        (Summary, _source) = (summary, source);
+        byte[] table = BackupFormat.Frame(BackupFormat.Bare, header.Encode());
+        (_pieces, Length) = (parts.Prepend(table), table.Length + header.PartBytes);
+        if (key is null && header.Logs.Count == 0)
+            return;
+        byte[] head = summary.Encode();
+        if (key is not null)
+            (_pieces, Length) = (Encrypt(_pieces, key, head, entropy), FileEncryptor.SizeFor(Length));
+        _pieces = AppendHash(_pieces.Prepend(BackupFormat.Frame(BackupFormat.WithSummary, head)));
+        Length += BackupFormat.PreambleBytes + head.Length + SHA256.HashSizeInBytes;
     }
 
     /// <summary>The size of the file in bytes.</summary>
     public long Length { get; }
 
-    /// <summary>Writes the file, with 256 KiB in memory at a time. <c>rsctl snapshot verify</c> checks the result.</summary>
-    /// <exception cref="StorageFailedException">A snapshot can't be read.</exception>
+    internal BackupSummary Summary { get; }
+
+    /// <summary>Writes the file, a piece at a time. <c>rsctl backup verify</c> checks the result.</summary>
+    /// <exception cref="StorageFailedException">A snapshot or an entry can't be read.</exception>
     public async Task WriteToAsync(Stream destination, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(destination);
-        await destination.WriteAsync(_header, cancellationToken).ConfigureAwait(false);
-        byte[] buffer = new byte[SnapshotFileFormat.ChunkBytesMax];
-        foreach (IStorageFile file in _files)
+        try
         {
-            for (long offset = 0; file.Read(offset, buffer) is var read and > 0; offset += read)
-                await destination.WriteAsync(buffer.AsMemory(0, read), cancellationToken).ConfigureAwait(false);
+            foreach (ReadOnlyMemory<byte> piece in _pieces)
+                await destination.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is LogReadException or InvalidSnapshotException)
+        {
+            throw new StorageFailedException(error.Message, error);
         }
     }
 
-    /// <summary>Closes the snapshots.</summary>
-    public void Dispose()
+    /// <summary>Closes the snapshots, and lets the node compact its log.</summary>
+    public void Dispose() => _source.Dispose();
+
+    private static IEnumerable<ReadOnlyMemory<byte>> Encrypt(
+        IEnumerable<ReadOnlyMemory<byte>> pieces, EncryptionKey key, byte[] context, IEntropy entropy)
     {
-        foreach (IStorageFile file in _files)
-            file.Dispose();
+        using var encryptor = new FileEncryptor(key, context, entropy);
+        foreach (ReadOnlyMemory<byte> piece in pieces)
+            yield return encryptor.Append(piece.Span);
+        yield return encryptor.Finish();
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> AppendHash(IEnumerable<ReadOnlyMemory<byte>> pieces)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (ReadOnlyMemory<byte> piece in pieces)
+        {
+            hash.AppendData(piece.Span);
+            yield return piece;
+        }
+
+        yield return hash.GetHashAndReset();
     }
 }

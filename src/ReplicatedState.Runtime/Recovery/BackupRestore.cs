@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
@@ -16,14 +17,21 @@ namespace ReplicatedState.Runtime.Recovery;
 /// tokens and event positions of the old one are refused. Every log begins at its snapshot, so later members get the same rewritten
 /// snapshots, and no replica ever sees the old identity.
 /// </para>
+/// <para>
+/// The entries after a snapshot are written as committed, and the node applies them when it starts. So a restore needs no machine.
+/// </para>
 /// <para>The identity is written last. No node starts from a directory that has data and no identity, as a crash leaves it.</para>
 /// </remarks>
 internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirectory, ILogStore> openLogStore)
 {
     /// <summary>Restores a backup; durable when it returns.</summary>
+    /// <param name="backup">The backup. If it is encrypted, the directory is encrypted with the same key.</param>
+    /// <param name="path">The data directory.</param>
+    /// <param name="name">The node's name.</param>
+    /// <param name="kept">What is kept of each machine (<see cref="RestorePoint.Cut"/>); null for everything.</param>
     /// <exception cref="InvalidConfigurationException">The name can't be a node's.</exception>
     /// <exception cref="StorageFailedException">The directory isn't empty or is in use, or the disk failed.</exception>
-    public NodeIdentity Run(BackupFile backup, string path, string name)
+    public NodeIdentity Run(BackupFile backup, string path, string name, IReadOnlyList<SavedRange>? kept = null)
     {
         NodeOptions.Require(NodeOptions.IsName(name), $"the name '{name}' must be 1 to 64 letters, digits, dots, dashes or underscores");
         // Checked before the lock too, so that a mistyped path gets no lock file.
@@ -34,7 +42,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
         var identity = new NodeIdentity(entropy.DrawGuid(), backup.Cluster.Epoch + 1, new RaftId(entropy.DrawUInt64()), name);
         try
         {
-            WriteGroups(backup, directory, identity);
+            WriteGroups(backup, directory, identity, (kept ?? backup.Summary.Groups).ToDictionary(g => g.Name, g => g.LastIndex));
             if (backup.Header.Encodings.Length > 0)
                 disk.Replace(directory.EncodingsPath, Encoding.UTF8.GetBytes(backup.Header.Encodings));
             directory.WriteIdentity(identity);
@@ -54,13 +62,14 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             throw new StorageFailedException($"The directory {path} isn't empty: it holds {found}. Nothing was changed.");
     }
 
-    private void WriteGroups(BackupFile backup, DataDirectory directory, NodeIdentity identity)
+    private void WriteGroups(BackupFile backup, DataDirectory directory, NodeIdentity identity, Dictionary<string, ulong> ends)
     {
-        SystemState records = NewRecords(backup, identity);
+        SystemState records = NewRecords(backup, identity, ends);
         Configuration alone = Configuration.Of([identity.RaftId]) with { Revision = records.MembershipIndex };
-        var snapshots = new SnapshotStore(disk, directory.SnapshotPath);
         disk.CreateDirectory(directory.SnapshotPath);
-        using ILogStore store = openLogStore(directory);
+        var protection = DataProtection.Create(directory, identity.RaftId, backup.Key, entropy);
+        var snapshots = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
+        using ILogStore store = protection.Over(openLogStore(directory));
         foreach (SavedGroup group in backup.Groups)
         {
             SnapshotHeader saved = group.Snapshot.Header;
@@ -80,13 +89,21 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             }
 
             writer.Complete();
-            store.Write(saved.Group, Persist.OfSnapshot(new HardState(meta.Term + ForcedRecovery.TermGap, RaftId.None, meta.Index), meta));
+            ulong last = ends.GetValueOrDefault(group.Name, meta.Index);
+            ulong term = Math.Max(meta.Term, group.Entries.LastOrDefault().Term) + ForcedRecovery.TermGap;
+            IEnumerable<Entry> entries = group.Entries.TakeWhile(entry => entry.Index <= last).Select(entry => WithMembers(entry, alone));
+            store.Rewrite(saved.Group, new HardState(term, RaftId.None, last), meta, entries);
         }
 
         store.Sync();
     }
 
-    private SystemState NewRecords(BackupFile backup, NodeIdentity identity)
+    /// <summary>No configuration may bring the old members back. The entry keeps its kind, which the apply hash covers.</summary>
+    private static Entry WithMembers(Entry entry, Configuration members) => entry.Kind == EntryKind.Config
+        ? new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, Payload.Of(ConfigurationCodec.Encode(members)))
+        : entry;
+
+    private SystemState NewRecords(BackupFile backup, NodeIdentity identity, Dictionary<string, ulong> ends)
     {
         SystemState old = backup.Cluster;
         // The node records its own addresses and binary as soon as it leads.
@@ -99,15 +116,31 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             Members = SystemState.Empty.Members.Add(member.Id, member),
             Removed = old.Removed.Union(old.Members.Keys),
             MembershipIndex = backup.Groups[0].Snapshot.Header.Meta.Index,
-            Groups = old.Groups.SetItems(
-                backup.Groups.Skip(1).Select(saved => KeyValuePair.Create(saved.Name, Renew(old.Groups[saved.Name], saved)))),
+            Groups = old.Groups.SetItems(backup.Groups.Skip(1).Select(
+                saved => KeyValuePair.Create(saved.Name, Renew(old.Groups[saved.Name], saved, ends[saved.Name])))),
         };
     }
 
     /// <summary>With the old secret, two clusters from one backup would draw the same ids and random numbers.</summary>
-    private ClusterGroup Renew(ClusterGroup group, SavedGroup saved) => group with
+    private ClusterGroup Renew(ClusterGroup group, SavedGroup saved, ulong last)
     {
-        Genesis = group.Genesis with { Secret = new UInt128(entropy.DrawUInt64(), entropy.DrawUInt64()) },
-        MachineVersion = Math.Max(group.MachineVersion, saved.Snapshot.Header.MachineVersion),
-    };
+        SnapshotHeader snapshot = saved.Snapshot.Header;
+        GroupGenesis old = group.Genesis;
+        EarlierSecret? inUse = old.Earlier?.LastIndex > snapshot.Meta.Index ? old.Earlier : null;
+        // The records may order a later version. That would repeat the very migration that the restore is to undo.
+        int inEffect = saved.Entries
+            .Where(entry => entry.Kind == EntryKind.Version && entry.Index <= last)
+            .Select(static entry => EffectiveVersion.Decode(VersionPayload.Read(entry.Payload.Span)).Machine)
+            .Append(snapshot.MachineVersion)
+            .Max();
+        return group with
+        {
+            Genesis = old with
+            {
+                Secret = new UInt128(entropy.DrawUInt64(), entropy.DrawUInt64()),
+                Earlier = last > snapshot.Meta.Index ? new EarlierSecret(last, old.Secret, inUse) : null,
+            },
+            MachineVersion = saved.Log is null ? Math.Max(group.MachineVersion, inEffect) : inEffect,
+        };
+    }
 }

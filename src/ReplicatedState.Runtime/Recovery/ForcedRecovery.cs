@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
@@ -44,7 +45,7 @@ public sealed class ForcedRecovery : IDisposable
     private readonly RecoveryMarkerFile _markerFile;
     private readonly RecoveryMarker? _begun;
 
-    private ForcedRecovery(DataDirectory directory, ILogStore store)
+    private ForcedRecovery(DataDirectory directory, ILogStore store, IDisk snapshotDisk)
     {
         _directory = directory;
         _store = store;
@@ -57,7 +58,7 @@ public sealed class ForcedRecovery : IDisposable
         _markerFile = new RecoveryMarkerFile(directory);
         _begun = _markerFile.Read();
         ulong last = _begun is null ? store.Load(GroupId.System).LastIndex : _begun.Starts[GroupId.System].Index - 1;
-        _cluster = ClusterRecords.At(store, new SnapshotStore(directory.Disk, directory.SnapshotPath), last);
+        _cluster = ClusterRecords.At(store, new SnapshotStore(snapshotDisk, directory.SnapshotPath), last);
         if (!_cluster.Members.TryGetValue(_identity.RaftId, out Member? survivor))
         {
             throw new StorageFailedException(
@@ -91,7 +92,13 @@ public sealed class ForcedRecovery : IDisposable
     /// <exception cref="StorageFailedException">
     /// Another process uses the directory, no member of a cluster is stored in it, or it is damaged. The message says what to do.
     /// </exception>
-    public static ForcedRecovery Open(IDisk disk, string path, Func<DataDirectory, ILogStore> openLogStore)
+    public static ForcedRecovery Open(IDisk disk, string path, Func<DataDirectory, ILogStore> openLogStore) =>
+        Open(disk, path, openLogStore, []);
+
+    /// <summary>The same for a directory that may be encrypted with one of <paramref name="keys"/>.</summary>
+    /// <exception cref="StorageFailedException">Also if the key is missing or wrong.</exception>
+    public static ForcedRecovery Open(
+        IDisk disk, string path, Func<DataDirectory, ILogStore> openLogStore, IReadOnlyList<EncryptionKey> keys)
     {
         if (!disk.DirectoryExists(Path.GetFullPath(path)))
             throw new StorageFailedException($"There is no data directory {Path.GetFullPath(path)}.");
@@ -101,8 +108,9 @@ public sealed class ForcedRecovery : IDisposable
         {
             if (directory.ReadIdentity() is null)
                 throw new StorageFailedException($"There is no node in the directory {directory.Path}.");
-            store = openLogStore(directory);
-            return new ForcedRecovery(directory, store);
+            var protection = DataProtection.Open(disk, directory.Path, keys);
+            store = protection.Over(openLogStore(directory));
+            return new ForcedRecovery(directory, store, protection.SnapshotDisk);
         }
         catch
         {

@@ -184,7 +184,8 @@ internal static class SystemStateFormat
 
     private static void Write(ref MessagePackWriter writer, ClusterGroup group)
     {
-        writer.WriteArrayHeader(GroupParts);
+        // Only a restore of entries adds the last part. Every other cluster keeps the bytes that earlier releases read.
+        writer.WriteArrayHeader(group.Genesis.Earlier is null ? GroupParts : GroupParts + 1);
         writer.Write(group.Id.Value);
         writer.Write(group.Name);
         writer.Write(group.Machine);
@@ -196,12 +197,14 @@ internal static class SystemStateFormat
         WriteIds(ref writer, group.FirstConfiguration.Voters);
         WriteIds(ref writer, group.FirstConfiguration.Learners);
         writer.Write(group.MachineVersion);
+        group.Genesis.Earlier?.Write(ref writer);
     }
 
     private static ClusterGroup ReadGroup(ref MessagePackReader reader)
     {
-        ExpectArray(ref reader, GroupParts, "A group");
-        return new ClusterGroup(
+        bool isRestored = reader.CreatePeekReader().ReadArrayHeader() == GroupParts + 1;
+        ExpectArray(ref reader, isRestored ? GroupParts + 1 : GroupParts, "A group");
+        var group = new ClusterGroup(
             new GroupId(reader.ReadUInt32()),
             ReadString(ref reader),
             ReadString(ref reader),
@@ -211,6 +214,7 @@ internal static class SystemStateFormat
         {
             MachineVersion = reader.ReadInt32(),
         };
+        return isRestored ? group with { Genesis = group.Genesis with { Earlier = EarlierSecret.Read(ref reader) } } : group;
     }
 
     private static GroupGenesis ReadGenesis(ref MessagePackReader reader)

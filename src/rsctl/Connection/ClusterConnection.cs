@@ -66,6 +66,9 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
                 $"'{name}' isn't reached at an address that it advertises: name its own --endpoint. {found?.Failure?.Message}".TrimEnd());
     }
 
+    /// <summary>Whether the operator has named a node, which otherwise was found at its advertised address.</summary>
+    public bool IsEndpoint(NodeView view) => endpoints.Contains(view.Client.Url);
+
     public void Dispose()
     {
         foreach (NodeClient client in _clients.Values)

@@ -15,6 +15,8 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
     public bool HasQuorum =>
         Groups.Length > 0 && Groups.All(static group => group.Flag("has_quorum")) && Members.Any(member => member.Text("id") == NodeId);
 
+    public bool HasMember(NodeView other) => Members.Any(member => member.Text("raft_id") == (other.Status?["stats"]).Text("raft_id"));
+
     public static async Task<NodeView> AskAsync(NodeClient client, TimeSpan timeout)
     {
         try

@@ -3,6 +3,7 @@ using System.IO.Compression;
 using System.Text.Json.Nodes;
 using ReplicatedState.Cli.Connection;
 using ReplicatedState.Cli.Output;
+using ReplicatedState.Runtime.Recovery;
 
 namespace ReplicatedState.Cli.Diagnosis;
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using ReplicatedState.Cli.Backups;
 using ReplicatedState.Cli.Connection;
 using ReplicatedState.Cli.Output;
 using ReplicatedState.Runtime.Administration;
@@ -16,16 +17,23 @@ internal static class DumpLog
     private static readonly Option<int?> Limit = NumberOption.Create("--limit", 1, "How many entries. Default: 100; with --from, all.");
     private static readonly Option<bool> Arguments = new("--arguments") { Description = "Show the arguments of commands." };
     private static readonly Option<DirectoryInfo> Data = new("--data") { Description = "Read the data directory of a stopped node." };
+    private static readonly Option<string> Backup = new("--backup") { Description = "Read a backup, or the newest one in a folder." };
     private static readonly Option<string> Store = LogStores.CreateOption();
 
     public static Command Create() =>
-        new Command("dump", "Prints entries of a node's log.") { Group, From, Limit, Arguments, Data, Store }.Runs(DumpAsync);
+        new Command("dump", "Prints entries of a node's log.") { Group, From, Limit, Arguments, Data, Backup, Store }.Runs(DumpAsync);
 
     private static async Task<int> DumpAsync(Invocation call)
     {
+        if (call.Get(Backup) is { } path)
+        {
+            using OpenedBackup backup = OpenedBackup.Choose(call, path);
+            return await PrintAsync(call, BackupLog.PagesOf(backup.File, call.Get(Group), call.Get(Arguments)));
+        }
+
         if (call.Get(Data) is { } data)
         {
-            using var log = new StoppedLog(data.FullName, call.Get(Store)!, call.Get(Group), call.Get(Arguments));
+            using var log = new StoppedLog(data.FullName, call.Get(Store)!, call.Get(Group), call.Get(Arguments), call.Keys);
             return await PrintAsync(call, (from, count) => Task.FromResult(log.Read(from, count)));
         }
 

@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
@@ -15,7 +16,7 @@ internal sealed class StoppedLog : IDisposable
     private readonly LogListing _listing;
     private readonly LogPage _bounds;
 
-    public StoppedLog(string path, string storeType, string? group, bool withArguments)
+    public StoppedLog(string path, string storeType, string? group, bool withArguments, EncryptionKey[] keys)
     {
         IDisk disk = LocalDisk.ForThisSystem();
         if (!disk.FileExists(Path.Combine(path, "node.json")))
@@ -23,13 +24,14 @@ internal sealed class StoppedLog : IDisposable
         _directory = DataDirectory.Open(disk, path);
         try
         {
-            _store = LogStores.OpenExisting(_directory, storeType);
-            var snapshots = new SnapshotStore(disk, _directory.SnapshotPath);
+            var protection = DataProtection.Open(disk, _directory.Path, keys);
+            _store = protection.Over(LogStores.OpenExisting(_directory, storeType));
+            var snapshots = new SnapshotStore(protection.SnapshotDisk, _directory.SnapshotPath);
             (GroupId id, string name) = Find(_store, snapshots, group);
             StoredGroup stored = _store.Load(id);
             _bounds = new LogPage(
                 name, stored.Base.Index + 1, stored.LastIndex, Math.Max(stored.HardState.Commit, stored.Snapshot.Index), []);
-            _listing = new LogListing(_store, id, CommandsOf(id, snapshots, disk), withArguments);
+            _listing = new LogListing(_store, id, CommandsOf(id, snapshots, protection.SnapshotDisk), withArguments);
         }
         catch
         {

@@ -24,23 +24,18 @@ internal static class ForceNewCluster
         {
             data, store, dryRun, yes, acceptEmpty,
         };
-        command.SetAction(parsed => Run(
-            GlobalOptions.PrinterOf(parsed),
-            parsed.GetRequiredValue(data).FullName,
-            parsed.GetRequiredValue(store),
-            parsed.GetValue(dryRun),
-            parsed.GetValue(yes),
-            parsed.GetValue(acceptEmpty)));
-        return command;
+        return command.Runs(
+            call => Run(call, call.Get(data)!.FullName, call.Get(store)!, call.Get(dryRun), call.Get(yes), call.Get(acceptEmpty)));
     }
 
-    private static int Run(Printer printer, string path, string storeType, bool dryRun, bool confirmed, bool acceptEmpty)
+    private static int Run(Invocation call, string path, string storeType, bool dryRun, bool confirmed, bool acceptEmpty)
     {
+        Printer printer = call.Printer;
         bool begun = false;
         try
         {
             using ForcedRecovery recovery = ForcedRecovery.Open(
-                LocalDisk.ForThisSystem(), path, directory => LogStores.OpenExisting(directory, storeType));
+                LocalDisk.ForThisSystem(), path, directory => LogStores.OpenExisting(directory, storeType), call.Keys);
             printer.Print(PlanReport.ToJson(recovery.Plan), to => PlanReport.Write(recovery.Plan, to));
             if (dryRun)
                 return ExitCode.Done;

@@ -2,8 +2,10 @@ using System.Buffers.Binary;
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using ReplicatedState.Cli.Backups;
 using ReplicatedState.Cli.Output;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
 
@@ -23,25 +25,27 @@ internal static class InspectSnapshot
     private static Command Create(string name, string description, bool inDetail)
     {
         var file = new Argument<FileInfo>("file") { Description = "A backup, or a file in the directory snap of a node, which may run." };
-        return new Command(name, description) { file }.Runs(call => Run(call.Printer, call.Get(file).FullName, inDetail));
+        return new Command(name, description) { file }.Runs(call => Run(call, call.Get(file).FullName, inDetail));
     }
 
-    private static int Run(Printer printer, string path, bool inDetail)
+    private static int Run(Invocation call, string path, bool inDetail)
     {
+        Printer printer = call.Printer;
         using FileStream stream = BackupReport.Open(path);
-        if (BackupHeader.IsAtStartOf(stream))
+        var file = new StreamFile(stream, path);
+        if (BackupFormat.IsBackup(file))
         {
-            JsonObject backup = BackupReport.ToJson(BackupReport.Check(stream, path), path, stream.Length);
+            JsonObject backup = BackupReport.Describe(call, stream, path);
             printer.Print(backup, inDetail ? to => BackupReport.Write(backup, to) : WriteIntact);
         }
-        else if (Path.GetExtension(path) != ".snap" && !BeginsLikeSnapshot(stream))
+        else if (Path.GetExtension(path) != ".snap" && !BeginsLikeSnapshot(file) && !DecryptedFile.IsEncrypted(file))
         {
             // The advice for a damaged snapshot, to empty a data directory, would be wrong here.
             throw new ToolException(ExitCode.Failed, $"{path} is neither a backup nor a snapshot, or its beginning is damaged.");
         }
         else
         {
-            SnapshotSummary snapshot = SnapshotSummary.Read(LocalDisk.ForThisSystem(), path);
+            SnapshotSummary snapshot = SnapshotSummary.Read(DiskOf(call, file), path);
             printer.Print(ToJson(snapshot), inDetail ? to => Write(snapshot, to) : WriteIntact);
         }
 
@@ -50,10 +54,21 @@ internal static class InspectSnapshot
         void WriteIntact(TextWriter to) => to.WriteLine($"{path} is intact.");
     }
 
-    private static bool BeginsLikeSnapshot(Stream stream)
+    private static IDisk DiskOf(Invocation call, StreamFile snapshot)
+    {
+        IDisk disk = LocalDisk.ForThisSystem();
+        if (!DecryptedFile.IsEncrypted(snapshot))
+            return disk;
+        string data = Path.GetFullPath("../../..", snapshot.Path);
+        return disk.FileExists(Path.Combine(data, DataDirectory.KeysName))
+            ? DataProtection.Open(disk, data, call.Keys).SnapshotDisk
+            : throw new ToolException(ExitCode.Failed, $"{snapshot.Path} is encrypted, and can be read only within its data directory.");
+    }
+
+    private static bool BeginsLikeSnapshot(StreamFile file)
     {
         Span<byte> start = stackalloc byte[sizeof(ulong)];
-        return stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false) == start.Length
+        return file.Read(0, start) == start.Length
             && BinaryPrimitives.ReadUInt64LittleEndian(start) == SnapshotFileFormat.Magic;
     }
 

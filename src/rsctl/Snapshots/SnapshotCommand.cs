@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ReplicatedState.Cli.Backups;
 using ReplicatedState.Cli.Cluster;
 using ReplicatedState.Cli.Connection;
 
@@ -12,7 +13,7 @@ internal static class SnapshotCommand
     public static Command Create() => new("snapshot", "Takes snapshots; saves, checks and restores backups.")
     {
         new Command("take", "Makes a node write snapshots into its data directory.") { Node, EachGroup.Option }.Runs(TakeAsync),
-        SaveBackup.Create(),
+        SaveBackup.OfSnapshots(),
         InspectSnapshot.CreateVerify(),
         InspectSnapshot.Create(),
         RestoreBackup.Create(),

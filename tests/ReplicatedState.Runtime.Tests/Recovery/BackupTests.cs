@@ -133,15 +133,15 @@ public sealed class BackupTests
 
     private async Task<byte[]> SaveAsync(TestNode node)
     {
-        var indexes = new SortedDictionary<GroupId, ulong>();
+        BackupBuilder builder = node.Running!.RunningParts.BeginBackup();
         foreach (GroupStatus group in node.Running!.Status.Groups)
         {
             TestNode.Order order = node.Administer(AdministrationAction.TakeSnapshot, group: group.Name);
             _cluster.RunUntil(() => order.Outcome is not null);
-            indexes[group.Group] = order.Outcome!.Index;
+            builder.AddSnapshot(group.Group, order.Outcome!.Index);
         }
 
-        using Backup backup = node.Running.RunningParts.Data.OpenBackup(indexes);
+        using Backup backup = builder.Finish(isStale: false, default);
         using var file = new MemoryStream();
         await backup.WriteToAsync(file);
         return file.ToArray();

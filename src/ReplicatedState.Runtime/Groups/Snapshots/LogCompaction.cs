@@ -15,13 +15,14 @@ internal sealed class LogCompaction(
     private const ulong HeldBackTimesMax = 8;
 
     private long _lastMs;
+    private bool _isPostponed;
 
     /// <summary>Compacts the log again after a while: followers that needed its oldest entries may have caught up.</summary>
     public void RepeatIfDue(long nowMs)
     {
         long interval = node.Options.Advanced.CompactionIntervalMs;
-        if (interval > 0 && nowMs - _lastMs >= interval)
-            CompactBehind(log.Snapshot.Index);
+        if (_isPostponed || (interval > 0 && nowMs - _lastMs >= interval))
+            CompactBehind(log.Snapshot.Index, _isPostponed);
     }
 
     /// <summary>Compacts the log behind a durable snapshot.</summary>
@@ -31,6 +32,9 @@ internal sealed class LogCompaction(
     {
         _lastMs = core.Clock.MonotonicMs;
         if (!isOrdered && !node.Options.Advanced.AutoCompaction)
+            return;
+        _isPostponed = node.IsLogHeld;
+        if (_isPostponed)
             return;
         ulong newBase = Target(snapshotIndex);
         if (newBase <= log.Base.Index)

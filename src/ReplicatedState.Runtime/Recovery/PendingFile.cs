@@ -1,6 +1,6 @@
 using ReplicatedState.Runtime.Storage;
 
-namespace ReplicatedState.Cli.Output;
+namespace ReplicatedState.Runtime.Recovery;
 
 /// <summary>
 /// A file that only its owner can read, and that gets its name when it is complete and durable. So a failure leaves an older file of that
@@ -17,13 +17,13 @@ internal sealed class PendingFile : IDisposable
         // The rename would replace a link, a pipe, or a device such as /dev/stdout.
         if (_disk.DirectoryExists(path) || Path.GetDirectoryName(path) is "/dev" or "/dev/fd" || Path.GetFileName(path) == "-"
             || IsPipe(path))
-            throw new ToolException(ExitCode.Usage, $"{path} is a directory or a stream: name a file.");
+            throw new InvalidConfigurationException($"{path} is a directory or a stream: name a file.");
         if (new FileInfo(path) is { LinkTarget: not null } link)
             path = link.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
         _path = path;
         _aside = $"{path}.{Path.GetRandomFileName()[..8]}.part";
         if (!_disk.DirectoryExists(Path.GetDirectoryName(path)!))
-            throw new ToolException(ExitCode.Failed, $"There is no directory {Path.GetDirectoryName(path)}.");
+            throw new StorageFailedException($"There is no directory {Path.GetDirectoryName(path)}.");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -32,12 +32,13 @@ internal sealed class PendingFile : IDisposable
 
     public FileStream Stream { get; }
 
-    public void Complete()
+    /// <summary>Gives the file its name, or another one in the same directory.</summary>
+    public void Complete(string? path = null)
     {
         Stream.Dispose();
         using (IStorageFile file = _disk.Open(_aside, FileOpenMode.Existing))
             file.SyncData();
-        _disk.Publish(_aside, _path);
+        _disk.Publish(_aside, path ?? _path);
     }
 
     public void Dispose()

@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Runtime.Recovery;
+
+/// <summary>What a backup says about itself without its key, as JSON. Times are in Unix milliseconds.</summary>
+/// <param name="Cluster">The cluster's GUID.</param>
+/// <param name="Label">Its <c>cluster_id</c>.</param>
+/// <param name="Node">The node that saved it.</param>
+/// <param name="SavedAtMs">When the node began.</param>
+/// <param name="IsStale">Whether it may lack writes that were acknowledged before that.</param>
+/// <param name="KeyId">The id of the master key; null if it isn't encrypted.</param>
+/// <param name="Groups">The machines.</param>
+internal sealed record BackupSummary(
+    Guid Cluster, string Label, string Node, long SavedAtMs, bool IsStale, string? KeyId, IReadOnlyList<SavedRange> Groups)
+{
+    public const string Extension = ".rsbackup";
+
+    /// <summary>Sorts by time, and is valid on every file system.</summary>
+    internal string FileName => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{DateTimeOffset.FromUnixTimeMilliseconds(SavedAtMs):yyyyMMdd'T'HHmmss.fff}Z-{Cluster.ToString()[..8]}{Extension}");
+
+    /// <summary>The first moment that can be restored: no snapshot has a later command.</summary>
+    internal long FromMs => Groups.Select(static group => group.FirstMs).DefaultIfEmpty().Max();
+
+    /// <summary>The last moment that can be restored: no log lacks a command that was acknowledged before.</summary>
+    internal long UntilMs => Math.Max(IsStale ? 0 : SavedAtMs, Groups.Select(static group => group.LastMs).DefaultIfEmpty().Min());
+
+    /// <summary>Reads the summary, and optionally checks every byte for damage.</summary>
+    /// <exception cref="InvalidSnapshotException">It is no backup, is damaged, or is of a later release.</exception>
+    public static BackupSummary Read(Stream stream, string path, bool checksAll)
+    {
+        var file = new StreamFile(stream, path);
+        (ushort format, byte[] head) = BackupFormat.ReadHead(file);
+        if (format == BackupFormat.Bare)
+            return BackupFile.Read(stream, path).Summary;
+        if (checksAll)
+            BackupFormat.CheckContent(file, head.Length);
+        return Decode(head, path);
+    }
+
+    public static BackupSummary Decode(byte[] bytes, string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupSummary) ?? throw new JsonException();
+        }
+        catch (JsonException error)
+        {
+            throw BackupFormat.Damaged(path, "its summary can't be decoded", error);
+        }
+    }
+
+    public static string TimeOf(long unixMs) =>
+        string.Create(CultureInfo.InvariantCulture, $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMs):yyyy-MM-dd'T'HH:mm:ss.fff}Z");
+
+    /// <summary>What this backup and an earlier one of its cluster can restore together.</summary>
+    public BackupSummary After(BackupSummary earlier) => this with
+    {
+        Groups = [.. Groups.Select(group => earlier.Groups.FirstOrDefault(group.Continues) is { } before
+            ? group with { FirstIndex = before.FirstIndex, FirstMs = before.FirstMs }
+            : group)],
+    };
+
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupSummary);
+}
+
+/// <summary>The indexes to which a backup can restore a machine, from its snapshot to the end of its log, and their log times.</summary>
+internal sealed record SavedRange(uint Group, string Name, ulong FirstIndex, long FirstMs, ulong LastIndex, long LastMs)
+{
+    /// <summary>How many entries up to the snapshot were saved too. They connect it to an earlier backup.</summary>
+    public ulong Trailing { get; init; }
+
+    public static SavedRange At(string name, SnapshotHeader snapshot) =>
+        new(snapshot.Group.Value, name, snapshot.Meta.Index, snapshot.Meta.LogTimeMs, snapshot.Meta.Index, snapshot.Meta.LogTimeMs);
+
+    /// <summary>Whether the log follows, without a gap, on a range that begins earlier.</summary>
+    public bool Continues(SavedRange earlier) =>
+        earlier.Group == Group && earlier.FirstIndex < FirstIndex && earlier.LastIndex >= FirstIndex - Trailing;
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(BackupSummary))]
+internal sealed partial class BackupJson : JsonSerializerContext;

@@ -1,0 +1,92 @@
+using ReplicatedState.Consensus;
+
+namespace ReplicatedState.Runtime.Recovery;
+
+/// <summary>Up to where a backup is restored. Without a time and an index, to its end.</summary>
+/// <param name="TimeMs">The last log time that is kept, in Unix milliseconds.</param>
+/// <param name="Index">The last entry of one machine that is kept. The other machines end at that entry's log time.</param>
+/// <param name="Group">That machine; null for the only one.</param>
+internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, string? Group = null)
+{
+    /// <summary>What a backup can restore instead, as the end of a sentence; null if it has this point.</summary>
+    /// <exception cref="InvalidConfigurationException">It isn't clear which machine the index is of.</exception>
+    public string? WhyOutside(BackupSummary backup)
+    {
+        if (TimeMs < backup.FromMs || TimeMs > backup.UntilMs)
+            return $"has the moments from {(backup.FromMs == 0 ? "the beginning" : BackupSummary.TimeOf(backup.FromMs))} "
+                + $"to {BackupSummary.TimeOf(backup.UntilMs)}";
+        if (Index is null)
+            return null;
+        if (RangeIn(backup) is not { } range)
+            return $"has no machine '{Group}'";
+        return Index < range.FirstIndex || Index > range.LastIndex
+            ? $"has the indexes {range.FirstIndex} to {range.LastIndex} of '{range.Name}'"
+            : null;
+    }
+
+    /// <summary>What is kept of each machine.</summary>
+    /// <exception cref="InvalidSnapshotException">The backup doesn't have this point.</exception>
+    public IReadOnlyList<SavedRange> Cut(BackupFile backup)
+    {
+        if (WhyOutside(backup.Summary) is { } instead)
+            throw new InvalidSnapshotException($"The backup can't restore {this}: it {instead}. Name its folder to use all backups.");
+        SavedRange? named = Index is null
+            ? null
+            : backup.Groups.First(group => group.Name == RangeIn(backup.Summary)!.Name).ReadRange(entry => entry.Index <= Index);
+        long lastMs = named?.LastMs ?? TimeMs ?? long.MaxValue;
+        if (backup.Summary.Groups.FirstOrDefault(group => group.FirstMs > lastMs) is { } later)
+            throw new InvalidSnapshotException(
+                $"The backup can't restore {this}: that entry is of {BackupSummary.TimeOf(lastMs)}, and the snapshot of '{later.Name}' "
+                + $"is of {BackupSummary.TimeOf(later.FirstMs)}. Take an earlier backup, or a later index.");
+        return [.. backup.Groups.Skip(1).Select(group => group.Name == named?.Name ? named : group.ReadRange(IsInTime))];
+
+        bool IsInTime(Entry entry) => entry.LogTimeMs <= lastMs;
+    }
+
+    /// <summary>Chooses among readable backups, the oldest first. The result has two if the point lies between their snapshots.</summary>
+    /// <exception cref="InvalidSnapshotException">None has the point, or those of several clusters have.</exception>
+    public ListedBackup[] Choose(IReadOnlyList<ListedBackup> all)
+    {
+        ListedBackup[][] found =
+            [.. all.GroupBy(static backup => backup.Summary!.Cluster, (_, own) => ChooseInCluster([.. own])).OfType<ListedBackup[]>()];
+        if (found is [var only])
+            return only;
+        // After a loss of all disks, the newest backup may be that of nodes that have formed an empty cluster.
+        if (found.Length > 1)
+            throw new InvalidSnapshotException(
+                $"The folder has backups of {found.Length} clusters: {string.Join(", ", found.Select(static each => each[^1].Name))}. "
+                + "Name a file, or move those of the other clusters away.");
+        ListedBackup?[] nearest = [all.LastOrDefault(IsAfter), all.FirstOrDefault(backup => !IsAfter(backup))];
+        throw new InvalidSnapshotException(
+            $"No backup can restore {this}. "
+            + string.Join(' ', nearest.OfType<ListedBackup>().Select(near => $"{near.Name} {WhyOutside(near.Summary!)}.")));
+    }
+
+    public override string ToString() => TimeMs is { } time ? BackupSummary.TimeOf(time) : $"index {Index}";
+
+    /// <summary>The oldest backup with the point has the machines that the cluster had then.</summary>
+    private ListedBackup[]? ChooseInCluster(ListedBackup[] backups)
+    {
+        if (TimeMs is null && Index is null)
+            return [backups[^1]];
+        for (int i = 0; i < backups.Length; i++)
+        {
+            BackupSummary backup = backups[i].Summary!;
+            // The time of an index isn't known yet, and the other machines' snapshots may be later.
+            if (WhyOutside(backup) is null && (i == 0 || Index is null || RangeIn(backup)!.FirstMs == backup.FromMs))
+                return [backups[i]];
+            if (i > 0 && WhyOutside(backup.After(backups[i - 1].Summary!)) is null)
+                return [backups[i - 1], backups[i]];
+        }
+
+        return null;
+    }
+
+    private bool IsAfter(ListedBackup backup) =>
+        Index is null ? TimeMs > backup.Summary!.UntilMs : Index > (RangeIn(backup.Summary!)?.LastIndex ?? 0);
+
+    private SavedRange? RangeIn(BackupSummary backup) => Group is null && backup.Groups.Count > 1
+        ? throw new InvalidConfigurationException(
+            $"Each machine has indexes of its own, so --group must name one: {string.Join(", ", backup.Groups.Select(g => g.Name))}.")
+        : backup.Groups.FirstOrDefault(group => Group is null || group.Name == Group);
+}

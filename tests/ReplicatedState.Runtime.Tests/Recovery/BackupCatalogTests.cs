@@ -1,0 +1,52 @@
+using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Recovery;
+
+public sealed class BackupCatalogTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("catalog-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task The_newest_intact_backup_of_each_cluster_never_expires()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        Save("of the lost cluster");
+        cluster.Restore(cluster.Save(), new RestorePoint());
+        Array.ForEach(["oldest", "older", "good", "damaged"], Save);
+        await File.AppendAllTextAsync(PathOf("damaged"), "\n");
+        await File.WriteAllTextAsync(PathOf("unknown"), "RSBACK of a later release");
+        var catalog = new BackupCatalog(new FolderBackupTarget(_folder));
+        IReadOnlyList<ListedBackup> all = await catalog.ListAsync(default);
+
+        Assert.Equal("oldest older", await ExpiredAsync(long.MaxValue, keep: 1));
+        Assert.Equal("oldest", await ExpiredAsync(long.MaxValue, keep: 2));
+        Assert.Equal("oldest", await ExpiredAsync(all[^3].Summary!.SavedAtMs, keep: 1));
+
+        void Save(string name)
+        {
+            cluster.RunFor(100);
+            File.WriteAllBytes(PathOf(name), cluster.OpenBackup(cluster.Leader).ToBytes());
+        }
+
+        async Task<string> ExpiredAsync(long beforeMs, int keep) =>
+            string.Join(' ', (await catalog.FindExpiredAsync(all, beforeMs, keep, default)).Select(static old => old.Name.Split('.')[0]));
+    }
+
+    [Fact]
+    public async Task A_failed_write_leaves_nothing_and_what_a_crash_left_is_removed_when_it_is_old()
+    {
+        await File.WriteAllTextAsync(PathOf("crashed") + ".1.part", "");
+        await File.WriteAllTextAsync(PathOf("running") + ".1.part", "");
+        File.SetLastWriteTimeUtc(PathOf("crashed") + ".1.part", DateTime.UnixEpoch);
+        var target = new FolderBackupTarget(_folder);
+
+        await Assert.ThrowsAsync<IOException>(() => target.WriteAsync("new.rsbackup", static _ => throw new IOException(), default));
+
+        Assert.Equal(["running.rsbackup.1.part"], await target.ListAsync(default));
+    }
+
+    private string PathOf(string name) => Path.Combine(_folder, name + BackupSummary.Extension);
+}

@@ -1,0 +1,156 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Recovery;
+
+public sealed class RestorePointTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Every_index_is_restored_with_the_ids_that_callers_got_also_across_changes_of_members(bool hasSnapshot)
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: TicketCalls.Machines<Tickets>());
+        List<TestCall> calls = [cluster.Issue("a")];
+        ulong first = hasSnapshot ? cluster.Snapshot(cluster.Nodes[0]) : 1;
+        calls.Add(cluster.Issue("b"));
+        cluster.Join(cluster.AddNewcomer());
+        calls.AddRange(cluster.Issue("c"), cluster.Issue("d"));
+        BackupFile backup = cluster.Save();
+
+        Assert.Equal((first, calls[^1].Index), (backup.Summary.Groups[0].FirstIndex, backup.Summary.Groups[0].LastIndex));
+        for (ulong index = first; index <= calls[^1].Index; index++)
+        {
+            cluster.Restore(backup, new RestorePoint(Index: index));
+            Assert.Equal(calls.Where(call => call.Index <= index).Select(TicketCalls.Text), cluster.Issued());
+            cluster.Join(cluster.Nodes[1]);
+            cluster.AssertReplicasBecomeEqual();
+        }
+
+        foreach (ulong outside in (ulong[])[first - 1, calls[^1].Index + 1])
+            Assert.Contains($"indexes {first} to {calls[^1].Index}", Refusal(backup, new RestorePoint(Index: outside)));
+    }
+
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(2, false)]
+    public void Two_backups_restore_what_lies_between_them_if_the_trailing_entries_connect_them(int trailing, bool areConnected)
+    {
+        TestCluster cluster =
+            TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = trailing }, machines: TicketCalls.Machines<Tickets>());
+        TestCall saved = cluster.Issue("a");
+        BackupFile first = cluster.Save();
+        TestCall[] between = [cluster.Issue("b"), cluster.Issue("c"), cluster.Issue("d")];
+        cluster.Snapshot(cluster.Leader);
+        BackupFile second = cluster.Save();
+        ListedBackup[] folder = [new("first", 0, first.Summary, null), new("second", 0, second.Summary, null)];
+        var point = new RestorePoint(Index: between[1].Index);
+        if (!areConnected)
+        {
+            string refusal = Assert.Throws<InvalidSnapshotException>(() => point.Choose(folder)).Message;
+            Assert.Matches($"first has the indexes 1 to {saved.Index} .* second has the indexes {between[2].Index} to", refusal);
+            return;
+        }
+
+        Assert.Equal(folder, point.Choose(folder));
+        cluster.Restore(second.After(first), point);
+        Assert.Equal([saved.Text(), between[0].Text(), between[1].Text()], cluster.Issued());
+        ListedBackup[] mixed = [.. folder, new("restored", 0, cluster.Save().Summary, null)];
+        Assert.Contains("2 clusters", Assert.Throws<InvalidSnapshotException>(() => new RestorePoint().Choose(mixed)).Message);
+    }
+
+    [Fact]
+    public void A_restored_cluster_draws_numbers_of_its_own_and_can_be_restored_again()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        string old = cluster.Issue("a").Text();
+        BackupFile backup = cluster.Save();
+        cluster.Restore(backup, new RestorePoint());
+        TestCall elsewhere = cluster.Issue("b");
+        cluster.Restore(backup, new RestorePoint());
+        TestCall here = cluster.Issue("b");
+
+        Assert.Equal(elsewhere.Index, here.Index);
+        Assert.NotEqual(elsewhere.Text().Split(' ')[^1], here.Text().Split(' ')[^1]);
+        cluster.Restore(cluster.Save(), new RestorePoint());
+        Assert.Equal([old, here.Text()], cluster.Issued());
+    }
+
+    [Fact]
+    public void All_machines_end_at_the_same_moment()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>("other"));
+        ulong tooEarly = cluster.Issue("a").Index;
+        cluster.Issue("b", "other");
+        cluster.Snapshot(cluster.Leader, "other");
+        cluster.Issue("c", "other");
+        ulong index = cluster.Issue("d").Index;
+        long moment = cluster.Leader.Inspect().LogTimeMs;
+        cluster.Issue("e", "other");
+        cluster.Issue("f");
+        BackupFile backup = cluster.Save();
+
+        Assert.Equal("ad bc", Owners(new RestorePoint(moment)));
+        Assert.Equal("a bc", Owners(new RestorePoint(moment - 1)));
+        Assert.Equal("ad bc", Owners(new RestorePoint(Index: index, Group: TestCluster.Machine)));
+        Assert.Contains("the snapshot of 'other'", Refusal(backup, new RestorePoint(Index: tooEarly, Group: TestCluster.Machine)));
+        Assert.Contains("has the moments", Refusal(backup, new RestorePoint(backup.Header.SavedAtMs + 1)));
+        Assert.Throws<InvalidConfigurationException>(() => new RestorePoint(Index: index).Cut(backup));
+
+        string Owners(RestorePoint point)
+        {
+            cluster.Restore(backup, point);
+            return string.Join(' ', cluster.Machines.Select(machine => string.Concat(cluster.Issued(machine.Name).Select(t => t[0]))));
+        }
+    }
+
+    [Fact]
+    public void A_restore_to_before_a_migration_does_not_repeat_it()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        TestNode node = cluster.Nodes[0];
+        TestCall before = cluster.Issue("a");
+        node.Kill();
+        node.Machines = TicketCalls.Machines<NextTickets>();
+        node.Start();
+        cluster.RunFor(2000);
+        cluster.Await(node.Administer(AdministrationAction.ActivateVersion, version: 2));
+        Assert.Empty(cluster.Issued());
+
+        cluster.Restore(cluster.Save(), new RestorePoint(Index: before.Index));
+        cluster.RunFor(2000);
+
+        Assert.Equal([before.Text()], cluster.Issued());
+    }
+
+    [Fact]
+    public void An_open_backup_postpones_compaction_until_it_is_closed()
+    {
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        cluster.Snapshot(cluster.Leader);
+        for (int i = 0; i < 5; i++)
+            cluster.Run(Tally.Add(new string('x', 40_000), 1));
+        Backup backup = cluster.OpenBackup(cluster.Leader);
+        ulong snapshot = cluster.Snapshot(cluster.Leader);
+        cluster.RunFor(1000);
+
+        Assert.Equal(5, backup.ToBytes().Read().Groups[1].Entries.Count(static entry => entry.Payload.Length > 40_000));
+        cluster.RunUntil(() => cluster.Leader.Group()!.FirstIndex == snapshot + 1, withinMs: 1000);
+    }
+
+    [Fact]
+    public void A_state_that_does_not_follow_from_its_log_is_not_saved()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        cluster.Issue("a");
+        IStateMachine live = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Machine.Machine!.Machine;
+        ((Tickets)live).Lose();
+
+        Assert.Contains("isn't deterministic", Assert.Throws<AdministrationRefusedException>(() => cluster.Save()).Message);
+    }
+
+    private static string Refusal(BackupFile backup, RestorePoint point) =>
+        Assert.Throws<InvalidSnapshotException>(() => point.Cut(backup)).Message;
+}
