@@ -237,3 +237,18 @@ tests:
               summary: "n1 can't take snapshots of group kv, so its log grows"
               runbook: docs/runbook.md#replicatedstatesnapshotfailing
       - { alertname: ReplicatedStateSnapshotFailing, eval_time: 90m }
+
+  - interval: 1m
+    input_series:
+      - series: replicatedstate_backup_failing{job="replicatedstate",instance="n1"}
+        values: 0x20 1x40 0x40
+    alert_rule_test:
+      - { alertname: ReplicatedStateBackupFailing, eval_time: 21m }
+      - alertname: ReplicatedStateBackupFailing
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: replicatedstate, instance: n1 }
+            exp_annotations:
+              summary: "n1 can't save its scheduled backup"
+              runbook: docs/runbook.md#replicatedstatebackupfailing
+      - { alertname: ReplicatedStateBackupFailing, eval_time: 90m }

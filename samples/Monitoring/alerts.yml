@@ -121,3 +121,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't take snapshots of group {{ $labels.group }}, so its log grows"
           runbook: docs/runbook.md#replicatedstatesnapshotfailing
+
+      - alert: ReplicatedStateBackupFailing
+        expr: replicatedstate_backup_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} can't save its scheduled backup"
+          runbook: docs/runbook.md#replicatedstatebackupfailing

@@ -88,7 +88,7 @@ internal sealed record NodeRoute(string Method, string Path, Type? Result, strin
         new("post", "/compare", typeof(ComparisonReport), "Compares the states of all replicas") { Query = ["group", "timeout"] },
         new("post", "/backup", null, "A backup of all groups")
         {
-            Query = ["allow_stale", "timeout"],
+            Query = ["log", "allow_stale", "timeout"],
             ContentType = "application/octet-stream",
         },
         new("get", "/log", typeof(LogPage), "Entries of the asked node's log") { Query = ["group", "from", "limit", "arguments"] },

@@ -60,12 +60,15 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
     {
         TimeSpan timeout = context.Request.Timeout(ClusterChanges.SnapshotTimeout);
         bool allowStale = context.Request.Flag("allow_stale", otherwise: false);
+        bool withLog = context.Request.Flag("log", otherwise: false);
         long start = TimeProvider.System.GetTimestamp();
         while (true)
         {
             try
             {
-                return await cluster.Within(timeout).OpenBackupAsync(allowStale, context.RequestAborted).ConfigureAwait(false);
+                return withLog
+                    ? await cluster.Within(timeout).OpenBackupWithLogAsync(allowStale, context.RequestAborted).ConfigureAwait(false)
+                    : await cluster.Within(timeout).OpenBackupAsync(allowStale, context.RequestAborted).ConfigureAwait(false);
             }
             catch (NoLeaderException) when (TimeProvider.System.GetElapsedTime(start) < (timeout < ElectionWait ? timeout : ElectionWait))
             {

@@ -90,6 +90,12 @@ internal static class ConsensusKeys
         Time("security.connection_max_age", o => o.Security.ConnectionMaxAge, (o, v) => o.Security.ConnectionMaxAge = v),
         Switch("security.rollout", o => o.Security.Rollout, (o, v) => o.Security.Rollout = v),
 
+        Switch("security.enable_encryption", o => o.Security.EnableEncryption, (o, v) => o.Security.EnableEncryption = v),
+        Text("security.encryption_key", o => o.Security.EncryptionKey, (o, v) => o.Security.EncryptionKey = v).Live(),
+        Text(
+            "security.previous_encryption_key",
+            o => o.Security.PreviousEncryptionKey,
+            (o, v) => o.Security.PreviousEncryptionKey = v).Live(),
         Switch("admin_api.enabled", o => o.AdminApi.Enabled, (o, v) => o.AdminApi.Enabled = v),
         Text("admin_api.path_prefix", o => o.AdminApi.PathPrefix, (o, v) => o.AdminApi.PathPrefix = v),
         Switch("admin_api.enable_auth", o => o.AdminApi.EnableAuth, (o, v) => o.AdminApi.EnableAuth = v),
@@ -178,6 +184,10 @@ internal static class ConsensusKeys
             "observability.logging.log_raft_details",
             o => o.Observability.Logging.LogRaftDetails,
             (o, v) => o.Observability.Logging.LogRaftDetails = v).Live(),
+
+        Time("backup.interval", o => o.Backup.Interval, (o, v) => o.Backup.Interval = v),
+        Text("backup.folder", o => o.Backup.Folder, (o, v) => o.Backup.Folder = v),
+        Time("backup.retention", o => o.Backup.Retention, (o, v) => o.Backup.Retention = v),
 
         Switch("events.enabled", o => o.Events.Enabled, (o, v) => o.Events.Enabled = v).Live(),
         Switch("events.emit_leader_change", o => o.Events.EmitLeaderChange, (o, v) => o.Events.EmitLeaderChange = v).Live(),

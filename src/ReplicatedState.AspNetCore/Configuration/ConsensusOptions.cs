@@ -92,6 +92,9 @@ public sealed class ConsensusOptions
     /// <summary>Where and how the log is stored.</summary>
     public StorageSection Storage { get; } = new();
 
+    /// <summary>Backups on a schedule.</summary>
+    public BackupSection Backup { get; } = new();
+
     /// <summary>How connections are protected, and how nodes recognise each other.</summary>
     public SecuritySection Security { get; } = new();
 

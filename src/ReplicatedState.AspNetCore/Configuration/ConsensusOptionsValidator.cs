@@ -20,6 +20,8 @@ internal static class ConsensusOptionsValidator
         ValidateTransport(options, report);
         SecurityRules.Validate(options, report);
         ObservabilityRules.Validate(options, report);
+        EncryptionRules.Validate(options.Security, report);
+        BackupRules.Validate(options.Backup, report);
     }
 
     /// <summary>Whether a text is a valid name of a node or a cluster.</summary>

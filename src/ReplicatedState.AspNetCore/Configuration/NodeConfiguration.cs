@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using ReplicatedState.Runtime.Encryption;
 
 namespace ReplicatedState.AspNetCore.Configuration;
 
@@ -10,6 +11,9 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
 {
     /// <summary>The node's name.</summary>
     public string NodeName => Options.NodeId.Length > 0 ? Options.NodeId : NodeAddresses.DefaultNodeName;
+
+    /// <summary>The master keys that the options name.</summary>
+    public (EncryptionKey? Current, EncryptionKey? Previous) Keys { get; private init; }
 
     /// <summary>Reads files and environment variables, applies the options that are set in code, and checks the result.</summary>
     /// <param name="configuration">Files and environment variables.</param>
@@ -41,7 +45,11 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
             report.Warn(
                 $"no peers are configured: this node forms a new cluster of one in {options.Storage.Path}. "
                 + "If it belongs to a larger cluster, some of its settings weren't found");
+        BackupRules.ResolveFolder(options, contentRoot, report);
+        (EncryptionKey?, EncryptionKey?) keys = (
+            EncryptionRules.Read("encryption_key", options.Security.EncryptionKey, contentRoot, report),
+            EncryptionRules.Read("previous_encryption_key", options.Security.PreviousEncryptionKey, contentRoot, report));
         report.ThrowIfRefused();
-        return new NodeConfiguration(options, NodeAddresses.Of(options), report.Warnings);
+        return new NodeConfiguration(options, NodeAddresses.Of(options), report.Warnings) { Keys = keys };
     }
 }

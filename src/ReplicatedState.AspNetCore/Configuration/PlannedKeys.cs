@@ -7,8 +7,6 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// </summary>
 internal static class PlannedKeys
 {
-    private const string NoEncryption = "this version doesn't encrypt its files: use an encrypted file system";
-
     public static IReadOnlyList<PlannedKey> All { get; } =
     [
         new("storage.badger_options.value_log_max_entries", TunesOtherStore: true),
@@ -35,8 +33,5 @@ internal static class PlannedKeys
 
         // There is no other way: the members of a cluster elect their leader among themselves.
         new("election.step_down_on_remove", "true"),
-
-        new("security.enable_encryption", "false", NoEncryption),
-        new("security.encryption_key", null, NoEncryption),
     ];
 }

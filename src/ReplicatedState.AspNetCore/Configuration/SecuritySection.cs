@@ -1,6 +1,6 @@
 namespace ReplicatedState.AspNetCore;
 
-/// <summary>How connections are protected, and how nodes recognise each other: keys <c>security.*</c>.</summary>
+/// <summary>How connections and data are protected, and how nodes recognise each other: keys <c>security.*</c>.</summary>
 public sealed class SecuritySection
 {
     /// <summary>
@@ -58,6 +58,15 @@ public sealed class SecuritySection
     /// running cluster gets one of them node by node. Default: false.
     /// </summary>
     public bool Rollout { get; set; }
+
+    /// <summary>Whether the log, the snapshots and backups are encrypted with <see cref="EncryptionKey"/>. Default: false.</summary>
+    public bool EnableEncryption { get; set; }
+
+    /// <summary>The master key: 32 bytes in base64, or <c>file:PATH</c> or <c>env:NAME</c>, which hold them.</summary>
+    public string EncryptionKey { get; set; } = "";
+
+    /// <summary>The key that the data may still have, while <see cref="EncryptionKey"/> is changed. Empty, the default: none.</summary>
+    public string PreviousEncryptionKey { get; set; } = "";
 
     /// <summary>Whether connections use TLS.</summary>
     internal bool UsesTls => EnableTls || EnableMtls;

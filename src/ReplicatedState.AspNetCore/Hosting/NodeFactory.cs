@@ -95,6 +95,8 @@ internal static class NodeFactory
                 LowSpaceBytes = options.Storage.LowSpace,
                 LowSpacePercent = options.Storage.LowSpacePercent,
                 ReserveBytes = options.Storage.Reserve,
+                EncryptionKey = configuration.Keys.Current,
+                PreviousEncryptionKey = configuration.Keys.Previous,
             },
             Telemetry = new TelemetryOptions
             {

@@ -9,6 +9,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore;
 using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Backups;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Endpoints;
@@ -146,6 +147,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
         services.AddSingleton<ConfigurationReload>();
         services.AddHostedService<NodeService>();
+        services.AddSingleton<BackupSchedule>().AddHostedService(static provider => provider.GetRequiredService<BackupSchedule>());
     }
 
     private static void AddEndpoints(IServiceCollection services)

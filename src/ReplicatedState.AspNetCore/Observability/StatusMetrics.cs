@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Hosting;
+using ReplicatedState.AspNetCore.Backups;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Security;
@@ -11,8 +12,8 @@ namespace ReplicatedState.AspNetCore.Observability;
 
 /// <summary>The instruments that are read from the node's status when they are collected. They cost calls nothing.</summary>
 internal sealed class StatusMetrics(
-    IMeterFactory meters, LiveOptions live, ReplicatedNode node, HealthMonitor health, DiskSampler disk, NodeSecurity security)
-    : IHostedService
+    IMeterFactory meters, LiveOptions live, ReplicatedNode node, HealthMonitor health, DiskSampler disk, NodeSecurity security,
+    BackupSchedule backups) : IHostedService
 {
     public const string MeterName = "ReplicatedState";
     public const string Prefix = "replicatedstate.";
@@ -109,6 +110,9 @@ internal sealed class StatusMetrics(
             PerGroup(g => disk.Sizes.Newest.TryGetValue(g.Group.Value, out FileInfo? file) ? DataSizes.LengthOf(file) : 0));
         Gauge("snapshot.failing", null, "1 if the state can't be read back from a snapshot, so that the log grows",
             PerGroup(g => Flag(g.SnapshotTrouble is not null)));
+        Gauge("backup.age", "s", "Time since the newest backup in this node's target began", OfNode(_ => backups.AgeMs / 1000.0));
+        Gauge("backup.failing", null, "1 if a scheduled backup has failed here, and no node has made up for it",
+            OfNode(_ => Flag(backups.IsFailing)));
     }
 
     private void PublishPeers()

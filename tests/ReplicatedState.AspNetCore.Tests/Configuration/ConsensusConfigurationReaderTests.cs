@@ -108,7 +108,7 @@ public sealed class ConsensusConfigurationReaderTests
 
     [Theory]
     [InlineData("security:enable_tls", "true", "security.cert_file is missing")]
-    [InlineData("security:enable_encryption", "true", "doesn't encrypt")]
+    [InlineData("security:enable_encryption", "true", "security.encryption_key is missing")]
     [InlineData("admin_api:enable_auth", "true", "set admin_api.api_key")]
     [InlineData("discovery:type", "consul", "in the list 'peers' only")]
     [InlineData("storage:type", "postgres", "not built yet")]

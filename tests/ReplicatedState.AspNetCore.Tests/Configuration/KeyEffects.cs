@@ -7,6 +7,11 @@ internal static class KeyEffects
 
     private static readonly (string, string)[] Certificate = [("security.enable_tls", "true"), ("security.cert_file", "/a.pem")];
     private static readonly (string, string)[] Audience = [("admin_api.jwt_audience", "bank")];
+    private static readonly (string, string)[] Encrypted =
+        [("security.enable_encryption", "true"), ("security.encryption_key", new string('0', 64))];
+
+    private static readonly string OtherKey = new('1', 64);
+    private static readonly string OtherKeyId = $"{Runtime.Encryption.EncryptionKey.Read(OtherKey)}";
 
     public static IReadOnlyList<KeyEffect> All { get; } =
     [
@@ -98,6 +103,9 @@ internal static class KeyEffects
         new("security.cluster_token", "a secret of all nodes", e => e.ProofsForPeers(), 1),
         new("security.accepted_token", "the next secret of all", e => e.Security.AcceptedToken, "the next secret of all"),
         new("security.rollout", "true", e => e.Security.Rollout, true),
+        KeyEffect.Refused("security.enable_encryption", "true", "security.encryption_key is missing"),
+        KeyEffect.Refused("security.encryption_key", OtherKey, "set security.enable_encryption"),
+        new("security.previous_encryption_key", OtherKey, e => $"{e.Node.Storage.PreviousEncryptionKey}", OtherKeyId) { With = Encrypted },
         KeyEffect.Refused("admin_api.enable_auth", "true", "set admin_api.api_key"),
         new("admin_api.api_key", "the administrator's", e => e.Callers.ApiKey, "the administrator's"),
         new("admin_api.jwt_authority", "https://issuer", e => e.Callers.JwtAuthority, "https://issuer") { With = Audience },
@@ -140,6 +148,9 @@ internal static class KeyEffects
             (true, false, false)),
         KeyEffect.InHost("observability.logging.enable_structured", "true", e => e.ConsoleFormat, "json"),
         KeyEffect.InHost("observability.logging.log_raft_details", "true", e => e.LogsDebug("ReplicatedState.Consensus"), true),
+        KeyEffect.Refused("backup.interval", "10ms", "is less than 1s"),
+        KeyEffect.Refused("backup.folder", "data/consensus/backups", "is within storage.path"),
+        new("backup.retention", "2d", e => e.Configuration.Options.Backup.Retention.Days, 2),
         KeyEffect.InHost("events.enabled", "false", e => Enum.GetValues<ConsensusEventKind>().Any(e.Emits), false),
         KeyEffect.InHost("events.emit_leader_change", "false", e => e.Emits(ConsensusEventKind.LeaderElected), false),
         KeyEffect.InHost("events.emit_node_events", "false", e => e.Emits(ConsensusEventKind.NodeUnhealthy), false),

@@ -106,6 +106,20 @@ public sealed class AlertTests : IAsyncLifetime
         await FiresAsync("NoLeader", N1);
         await N1.HoldsAsync("n2 to be named", async () => (await StepAsync("NoLeader", 1, N1)).Contains(N2.PeerAddress));
         await N2.StartAsync();
+        await BackupsFailAsync();
+    }
+
+    private async Task BackupsFailAsync()
+    {
+        string folder = Path.Combine(N1.Data, "backups of n3");
+        await File.WriteAllTextAsync(folder, "no folder");
+        (N3.Keys["backup.interval"], N3.Keys["backup.folder"]) = ("1s", folder);
+        await N3.StartAsync();
+        await FiresAsync("BackupFailing", N3);
+        Assert.Contains(N3.Log.Messages, line => line.Contains("A scheduled backup failed") && line.Contains(folder));
+        File.Delete(folder);
+        await N3.ShowsAsync("backup_failing", 0);
+        (N3.Keys["backup.interval"], N3.Keys["backup.folder"]) = ("0", "");
         await N3.StartAsync();
         await AllEndAsync();
     }

@@ -28,6 +28,9 @@ public sealed class RsctlCluster : IAsyncLifetime, IDisposable
 
     internal TestAuthority Authority { get; } = new();
 
+    /// <summary>Further variables for the nodes that are started next.</summary>
+    internal (string, string)[] Settings { get; set; } = [];
+
     internal (string, string)[] Environment =>
     [
         ("RSCTL_ENDPOINT", string.Join(',', Founders.Select(EndpointOf))),
@@ -82,7 +85,7 @@ public sealed class RsctlCluster : IAsyncLifetime, IDisposable
         _processes[name] = BankProcess.StartProgram(
             Build.KeyValuePath,
             ["--config", PathOf($"{name}.yaml")],
-            ("CONSENSUS_PEERS", string.Join(',', peers.Select(peer => $"{peer}={AddressOf(peer)}"))));
+            [("CONSENSUS_PEERS", string.Join(',', peers.Select(peer => $"{peer}={AddressOf(peer)}"))), .. Settings]);
     }
 
     internal async Task KillAsync(string name)

@@ -22,3 +22,13 @@ public sealed partial class SecondMeter
     [Migrate(1, 2)]
     private void ToThousandths() => _total *= 1000;
 }
+
+/// <summary>A build of the first version that is wrong for one amount, and halts at another.</summary>
+[ReplicatedStateMachine("meter")]
+public sealed partial class FaultyMeter
+{
+    [State] private long _total;
+
+    [Command]
+    public long Add(long amount) => _total += amount switch { 20 => 2, 13 => throw new FileNotFoundException(), _ => amount };
+}

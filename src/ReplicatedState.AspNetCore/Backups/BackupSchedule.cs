@@ -1,0 +1,159 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Scheduling;
+
+namespace ReplicatedState.AspNetCore.Backups;
+
+/// <summary>Takes a backup when the newest one in the target is older than <c>backup.interval</c>, and deletes expired ones.</summary>
+/// <remarks>The target is the only state, so restarts neither postpone nor repeat a backup.</remarks>
+internal sealed partial class BackupSchedule(
+    NodeConfiguration configuration,
+    ReplicatedNode node,
+    ClusterChanges cluster,
+    IClock clock,
+    ILogger<BackupSchedule> logger,
+    IBackupTarget? registered = null) : BackgroundService
+{
+    private const long RepeatMsMax = 60_000;
+    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
+
+    private readonly BackupSection _options = configuration.Options.Backup;
+    private readonly IBackupTarget? _target = TargetOf(configuration.Options.Backup, registered);
+    private volatile BackupSummary? _newest;
+    private volatile bool _isFailing;
+    private long? _dueSinceMs;
+    private long _listAtMs;
+    private long _retryAtMs;
+
+    /// <summary>The age of the cluster's newest backup; null if none is known. Any thread.</summary>
+    public long? AgeMs => clock.WallMs - _newest?.SavedAtMs;
+
+    /// <summary>Whether the last attempt failed, and no backup has appeared since. Any thread.</summary>
+    public bool IsFailing => _isFailing;
+
+    private long IntervalMs => (long)_options.Interval.TotalMilliseconds;
+
+    private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMsMax);
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (_target is not null && !stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                await Task.Delay(LookInterval, TimeProvider.System, stoppingToken).ConfigureAwait(false);
+                await LookAsync(_target, stoppingToken).ConfigureAwait(false);
+            }
+            catch (Exception) when (stoppingToken.IsCancellationRequested)
+            {
+                return;
+            }
+            catch (Exception failure)
+            {
+                // A target may throw anything, and no backup is worth the end of the application.
+                (_isFailing, _retryAtMs) = (true, RepeatAtMs);
+                LogFailed(failure.Message);
+            }
+        }
+    }
+
+    private static IBackupTarget? TargetOf(BackupSection options, IBackupTarget? registered) => options.Interval == TimeSpan.Zero
+        ? null
+        : registered ?? new FolderBackupTarget(options.Folder.Length > 0
+            ? options.Folder
+            : throw new InvalidConfigurationException("Invalid configuration: backup.interval is set, and backup.folder is missing."));
+
+    private async Task LookAsync(IBackupTarget target, CancellationToken cancellationToken)
+    {
+        if (clock.MonotonicMs < _retryAtMs
+            || !IsDue()
+            || node.Status is not { WaitReason: null, Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status
+            || status.Groups.Any(static group => group.Leader.IsNone))
+            return;
+        _dueSinceMs ??= clock.MonotonicMs;
+        bool hasTurn = clock.MonotonicMs - _dueSinceMs >= BackupTurn.DelayOf(status) * IntervalMs;
+        if (!hasTurn && clock.MonotonicMs < _listAtMs)
+            return;
+        _listAtMs = RepeatAtMs;
+        var catalog = new BackupCatalog(target);
+        List<ListedBackup> own =
+            [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
+        // A backup by a clock that was far ahead must not suspend the schedule.
+        BackupSummary? newest = own.LastOrDefault(backup => backup.Summary!.SavedAtMs < clock.WallMs + IntervalMs)?.Summary;
+        if (newest?.SavedAtMs > (_newest?.SavedAtMs ?? 0))
+        {
+            OnNewest(newest);
+        }
+        else if (hasTurn)
+        {
+            own.Add(await SaveAsync(target, catalog, cancellationToken).ConfigureAwait(false));
+            OnNewest(own[^1].Summary!);
+            await PruneAsync(target, catalog, own, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsDue()
+    {
+        if (AgeMs <= -IntervalMs)
+            _newest = null; // this node's clock was set back
+        return !(AgeMs < IntervalMs);
+    }
+
+    private void OnNewest(BackupSummary backup) => (_newest, _dueSinceMs, _isFailing) = (backup, null, false);
+
+    private async Task<ListedBackup> SaveAsync(IBackupTarget target, BackupCatalog catalog, CancellationToken cancellationToken)
+    {
+        long beganMs = clock.MonotonicMs;
+        string step = "reading the snapshots and the log";
+        using ITimer progress = TimeProvider.System.CreateTimer(_ => LogUnderWay(step), null, ProgressInterval, ProgressInterval);
+        string name;
+        using (Backup backup = await cluster.Within(ClusterChanges.SnapshotTimeout)
+            .OpenBackupWithLogAsync(allowStale: false, cancellationToken).ConfigureAwait(false))
+        {
+            (name, step) = (backup.Summary.FileName, $"writing {backup.Length} bytes");
+            await target.WriteAsync(name, file => backup.WriteToAsync(file, cancellationToken), cancellationToken).ConfigureAwait(false);
+        }
+
+        step = "reading it back";
+        ListedBackup saved = await catalog.ReadAsync(name, checksAll: true, cancellationToken).ConfigureAwait(false);
+        if (saved.Problem is { } problem)
+        {
+            // The other nodes would take it for a good one.
+            await target.DeleteAsync(name, cancellationToken).ConfigureAwait(false);
+            throw new InvalidSnapshotException(problem);
+        }
+
+        long tookMs = clock.MonotonicMs - beganMs;
+        LogSaved(name, saved.Size, tookMs);
+        return saved;
+    }
+
+    private async Task PruneAsync(IBackupTarget target, BackupCatalog catalog, List<ListedBackup> own, CancellationToken cancellationToken)
+    {
+        if (_options.Retention == TimeSpan.Zero)
+            return;
+        long beforeMs = clock.WallMs - (long)_options.Retention.TotalMilliseconds;
+        foreach (ListedBackup expired in await catalog.FindExpiredAsync(own, beforeMs, keep: 1, cancellationToken).ConfigureAwait(false))
+        {
+            await target.DeleteAsync(expired.Name, cancellationToken).ConfigureAwait(false);
+            LogDeleted(expired.Name);
+        }
+    }
+
+    [LoggerMessage(210, LogLevel.Information, "Saved the backup {Name}: {Bytes} bytes in {Milliseconds} ms")]
+    private partial void LogSaved(string name, long bytes, long milliseconds);
+
+    [LoggerMessage(211, LogLevel.Information, "A backup is under way: {Step}")]
+    private partial void LogUnderWay(string step);
+
+    [LoggerMessage(212, LogLevel.Information, "Deleted the backup {Name}, which is older than backup.retention")]
+    private partial void LogDeleted(string name);
+
+    [LoggerMessage(213, LogLevel.Error, "A scheduled backup failed: {Reason} Remove the cause; the node tries again by itself")]
+    private partial void LogFailed(string reason);
+}

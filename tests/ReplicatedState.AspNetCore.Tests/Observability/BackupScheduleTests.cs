@@ -1,0 +1,108 @@
+using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Backups;
+using ReplicatedState.Integration;
+using ReplicatedState.Integration.Nodes;
+using ReplicatedState.Runtime.Encryption;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
+
+namespace ReplicatedState.AspNetCore.Tests.Observability;
+
+/// <summary>The interval is long, and the tests move the wall clocks.</summary>
+public sealed class BackupScheduleTests : IDisposable
+{
+    private const long HourMs = 3_600_000;
+    private readonly string _folder = Directory.CreateTempSubdirectory("schedule-").FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public async Task A_follower_takes_the_backups_and_the_next_one_takes_over()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(Schedule);
+        await trio.Leader.HoldsAsync("the turns", () => Task.FromResult(
+            trio.Nodes.Select(static node => BackupTurn.DelayOf(node.Get<ReplicatedNode>().Status)).SequenceEqual([1, 0, 0.5])));
+        await trio.Leader.HoldsAsync("a backup", async () => await trio.Nodes[1].MetricAsync("backup_age_seconds") is not null);
+
+        Pass(2, trio.Nodes);
+        await SavesAsync(trio.Nodes[1]);
+        await trio.Nodes[1].StopAsync();
+        Pass(4, trio.Nodes);
+        await SavesAsync(trio.Nodes[2]);
+
+        Assert.DoesNotContain(trio.Leader.Log.Messages, static line => line.Contains("Saved the backup"));
+    }
+
+    [Fact]
+    public async Task A_restart_repeats_no_backup_old_ones_expire_and_new_ones_have_the_new_key()
+    {
+        await using var node = new ObservedNode("n1");
+        Schedule(node);
+        (node.Keys["security.enable_encryption"], node.Keys["security.encryption_key"]) = ("true", new string('1', 64));
+        await node.StartAsync();
+        string first = await SavesAsync(node);
+        await node.StartAsync();
+        await node.HoldsAsync("the backup to be found", async () => await node.MetricAsync("backup_age_seconds") is not null);
+        Assert.Equal([first], Files());
+
+        node.Change("security.encryption_key", new string('2', 64));
+        Pass(4, node);
+        string second = await SavesAsync(node);
+        Pass(6, node);
+        string third = await SavesAsync(node);
+
+        await node.HoldsAsync("the first one to expire", () => Task.FromResult(Files().SequenceEqual([second, third])));
+        Assert.Contains($"{EncryptionKey.Read(new string('2', 64))}", await File.ReadAllTextAsync(third, Encoding.Latin1));
+    }
+
+    [Fact]
+    public async Task A_schedule_without_a_folder_is_refused()
+    {
+        await using WebApplication host = HostWith(null);
+        InvalidConfigurationException refusal = await Assert.ThrowsAsync<InvalidConfigurationException>(() => host.StartAsync());
+        Assert.Contains("backup.folder is missing", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_registered_target_replaces_the_folder()
+    {
+        await using WebApplication host = HostWith(new FolderBackupTarget(_folder));
+        await host.StartAsync();
+        await Eventually.HoldsAsync("a backup", () => Task.FromResult(Files().Length > 0), static () => "");
+        await host.StopAsync();
+    }
+
+    private static void Pass(int hours, params ObservedNode[] nodes) => Array.ForEach(nodes, node => node.Computer.SkewMs = hours * HourMs);
+
+    private WebApplication HostWith(IBackupTarget? target)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.AddReplicatedState(consensus =>
+        {
+            (consensus.BindPort, consensus.HttpPort, consensus.Backup.Interval) = (Ports.Take(), 0, TimeSpan.FromHours(1));
+            (consensus.Storage.Path, consensus.Storage.LowSpace) = (Path.Combine(_folder, "data"), 0);
+        }).AddStateMachine<Stock>();
+        if (target is not null)
+            builder.Services.AddSingleton(target);
+        return builder.Build();
+    }
+
+    private void Schedule(ObservedNode node) =>
+        (node.Keys["backup.interval"], node.Keys["backup.folder"], node.Keys["backup.retention"]) = ("1h", _folder, "5h");
+
+    private string[] Files() => [.. Directory.GetFiles(_folder, "*.rsbackup").Order(StringComparer.Ordinal)];
+
+    /// <summary>Waits until the node has saved the newest backup, and that is recent by its clock.</summary>
+    private async Task<string> SavesAsync(ObservedNode node)
+    {
+        await node.HoldsAsync("a backup", async () => await node.MetricAsync("backup_age_seconds") < HourMs / 1000
+            && node.Log.Messages.Any(line => line.Contains($"Saved the backup {Path.GetFileName(Files()[^1])}")));
+        return Files()[^1];
+    }
+}
