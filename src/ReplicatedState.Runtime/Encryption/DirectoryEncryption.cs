@@ -64,6 +64,10 @@ internal sealed class DirectoryEncryption(
                     Empty(directory.LogPath);
                 using ILogStore store = openLogStore(directory);
                 Copy(copy, store, "writing");
+                while (store.Maintain())
+                {
+                    // A database deletes the plain entries below a snapshot in steps.
+                }
             }
 
             keys.Reach(EncryptionStage.Done);

@@ -17,21 +17,26 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
     private readonly Persist _entries = new();
     private readonly PayloadSlab _buffer = new(new byte[256 * 1024]);
     private Cipher? _writing;
+    private volatile StorageFailedException? _failure;
 
     public IReadOnlyList<GroupId> Groups => inner.Groups;
 
-    public StoredGroup Load(GroupId group) => inner.Load(group);
+    /// <summary>A data key that couldn't be written is a failed write like any other: nothing works after it.</summary>
+    private ILogStore Inner => _failure is { } failure ? throw new StorageFailedException(failure.Message, failure) : inner;
+
+    public StoredGroup Load(GroupId group) => Inner.Load(group);
 
     public void Write(GroupId group, Persist operation)
     {
+        ILogStore store = Inner;
         if (operation.Entries.Count == 0)
         {
-            inner.Write(group, operation);
+            store.Write(group, operation);
             return;
         }
 
         Encrypt(group, operation.Entries);
-        inner.Write(group, WithEncryptedEntries(group, operation));
+        store.Write(group, WithEncryptedEntries(group, operation));
         _entries.Entries.Clear();
     }
 
@@ -39,7 +44,7 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
     {
         // The caller's limit is on plain bytes.
         long overhead = (long)into.Length * Cipher.OverheadBytes;
-        int count = inner.Read(group, from, into, Math.Min(bytesMax, long.MaxValue - overhead) + overhead);
+        int count = Inner.Read(group, from, into, Math.Min(bytesMax, long.MaxValue - overhead) + overhead);
         Cipher? cipher = null;
         try
         {
@@ -58,15 +63,15 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
         }
     }
 
-    public void Sync() => inner.Sync();
+    public void Sync() => Inner.Sync();
 
-    public void Compact(GroupId group, LogPosition newBase) => inner.Compact(group, newBase);
+    public void Compact(GroupId group, LogPosition newBase) => Inner.Compact(group, newBase);
 
-    public void SetSnapshot(GroupId group, SnapshotMeta snapshot) => inner.SetSnapshot(group, snapshot);
+    public void SetSnapshot(GroupId group, SnapshotMeta snapshot) => Inner.SetSnapshot(group, snapshot);
 
-    public ulong TermAt(GroupId group, ulong index) => inner.TermAt(group, index);
+    public ulong TermAt(GroupId group, ulong index) => Inner.TermAt(group, index);
 
-    public bool Maintain() => inner.Maintain();
+    public bool Maintain() => Inner.Maintain();
 
     public void Dispose()
     {
@@ -76,8 +81,7 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 
     private void Encrypt(GroupId group, List<Entry> entries)
     {
-        // The other half of a key's records is left for the keys of snapshot files.
-        Cipher cipher = Use(_writing?.Records >= recordsMax ? keys.Renew() : keys.Current, ref _writing);
+        Cipher cipher = Use(NextKey(), ref _writing);
         Span<byte> context = stackalloc byte[ContextBytes];
         (PayloadSlab slab, int used) = (_buffer, 0);
         foreach (Entry entry in entries)
@@ -91,12 +95,26 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
         }
     }
 
+    private EncryptionKey NextKey()
+    {
+        try
+        {
+            // The other half of a key's records is left for the keys of snapshot files.
+            return _writing?.Records >= recordsMax ? keys.Renew() : keys.Current;
+        }
+        catch (StorageFailedException failure)
+        {
+            _failure = failure;
+            throw;
+        }
+    }
+
     /// <summary>The caller's operation isn't changed, because its shard may read it meanwhile.</summary>
     private Persist WithEncryptedEntries(GroupId group, Persist operation)
     {
         if (operation is { HardState: null, TruncateFrom: null, Snapshot: null })
             return _entries;
-        HardState hardState = operation.HardState ?? inner.Load(group).HardState;
+        HardState hardState = operation.HardState ?? Inner.Load(group).HardState;
         if (operation.Snapshot is null)
             return Persist.OfForcedEntries(hardState, CollectionsMarshal.AsSpan(_entries.Entries), operation.TruncateFrom);
         // A snapshot removes all entries, so it needs no truncation.

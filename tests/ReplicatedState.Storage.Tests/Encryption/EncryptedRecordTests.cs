@@ -63,6 +63,16 @@ public sealed class EncryptedRecordTests
         Assert.Contains("another node", foreign.Message);
     }
 
+    [Fact]
+    public void Nothing_works_after_a_data_key_could_not_be_written()
+    {
+        using var store = new EncryptedLogStore(new MemoryLogStore(), KeysOn(_disk));
+        _disk.FailSyncAt = _disk.Syncs + 1;
+
+        Assert.Throws<StorageFailedException>(() => store.Write(Group, new Persist { Entries = { Command(1) } }));
+        Assert.Throws<StorageFailedException>(store.Sync);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(FileEncryptor.BlockBytes - 1)]
