@@ -32,4 +32,10 @@ public interface ILogReader
     /// <returns>The number of copied entries.</returns>
     /// <exception cref="LogReadException">An entry can't be read.</exception>
     int Read(ulong from, Span<Entry> into, long bytesMax);
+
+    /// <summary>
+    /// Whether <see cref="Read"/> can return an entry without waiting. The leader asks before it sends entries. After returning false, the
+    /// executor fetches the entry and calls <see cref="RaftCore.OnEntriesFetched"/>.
+    /// </summary>
+    bool Prefetch(ulong index) => true;
 }

@@ -13,6 +13,17 @@ public sealed partial class RaftCore
             peer.BecomeProbe();
     }
 
+    /// <summary>Reports that entries are in memory for which <see cref="ILogReader.Prefetch"/> returned false.</summary>
+    public void OnEntriesFetched()
+    {
+        for (int i = 0; _role == RaftRole.Leader && i < _progress.Count; i++)
+        {
+            while (_progress[i].Id != _config.Self && SendAppend(_progress[i], evenIfEmpty: false))
+            {
+            }
+        }
+    }
+
     private void StartReplication()
     {
         TrackMembers();
@@ -58,6 +69,8 @@ public sealed partial class RaftCore
         // An empty Append may leave even when the window is full, so that a member that lost all unacknowledged Appends can report it.
         if ((peer.State != ProgressState.Replicate || !peer.Inflight.IsFull) && peer.Next <= _log.Last.Index)
         {
+            if (!_log.Prefetch(peer.Next))
+                return false;
             int wanted = (int)Math.Min((ulong)AppendEntriesMax, _log.Last.Index - previous);
             Memory<Entry> room = _out.RentEntries(wanted);
             int read = _log.Read(peer.Next, room.Span, _config.AppendBytesMax);

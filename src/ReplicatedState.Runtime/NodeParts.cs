@@ -28,6 +28,7 @@ internal sealed class NodeParts
     private readonly NodeServices _services;
     private readonly DataDirectory _directory;
     private readonly ILogStore _store;
+    private readonly LogFetcher _fetcher;
     private readonly SnapshotWorker _snapshots;
     private readonly Administrator _administrator;
     private readonly OrderAudit _audit;
@@ -78,6 +79,7 @@ internal sealed class NodeParts
         if (noRoom is not null)
             spaceWatch.OnRefused(noRoom);
         StoredGroups stored = ReadStored(store, files);
+        _fetcher = new LogFetcher(Node, store);
         Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
         _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups);
         var forGroups = new GroupServices
@@ -102,6 +104,7 @@ internal sealed class NodeParts
             Quarantines = distrust.ReadAll(),
             SnapshotFiles = files,
             Storage = Storage,
+            Fetcher = _fetcher,
             Snapshots = _snapshots,
             Peers = Peers,
             Sender = sender,
@@ -168,6 +171,7 @@ internal sealed class NodeParts
     {
         Node.Log.Starting(Node.Options.Name, Node.Identity.RaftId, Node.Identity.ClusterGuid?.ToString() ?? "none yet", _directory.Path);
         Storage.Start(_services.Scheduler);
+        _fetcher.Start(_services.Scheduler);
         _snapshots.Start(_services.Scheduler);
         Shards.Start(_services.Scheduler);
         if (Node.Identity.ClusterGuid is not null)
@@ -194,6 +198,7 @@ internal sealed class NodeParts
         _administrator.Close();
         _services.Scheduler.Remove(_snapshots);
         _services.Scheduler.Remove(Storage);
+        _services.Scheduler.Remove(_fetcher);
         foreach (Shard shard in Shards.All)
             _services.Scheduler.Remove(shard);
         foreach (GroupReplica replica in Groups.All)

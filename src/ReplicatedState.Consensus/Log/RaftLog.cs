@@ -62,6 +62,8 @@ internal sealed class RaftLog
 
     public bool Holds(LogPosition position) => TryTermAt(position.Index, out ulong term) && term == position.Term;
 
+    public bool Prefetch(ulong index) => index > _handedLast || _reader.Prefetch(index);
+
     /// <summary>Copies consecutive entries, as <see cref="ILogReader.Read"/> does.</summary>
     public int Read(ulong from, Span<Entry> into, long bytesMax)
     {

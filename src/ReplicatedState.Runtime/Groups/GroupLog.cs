@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -6,7 +7,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>One group's log as its shard sees it: the newest entries in a ring in memory, the older ones in the store.</summary>
 /// <remarks>
 /// An operation is visible as soon as it was taken, durable or not: entries that aren't written yet are always in the ring. Owned by the
-/// shard's thread; only the store is shared with the storage thread.
+/// shard's thread; only the store is shared with other threads. Replication and the apply loop call <see cref="Prefetch"/> first, so they
+/// never wait for the store. The core reads it directly when the group opens, and for one entry after a truncation below the ring.
 /// </remarks>
 internal sealed class GroupLog : ILogReader
 {
@@ -14,18 +16,22 @@ internal sealed class GroupLog : ILogReader
     private readonly ILogStore _store;
     private readonly int _entriesMax;
     private readonly long _bytesMax;
+    private readonly FetchedEntries _fetched;
+    private TermRuns _terms;
     private Entry[] _ring = new Entry[64];
     private ulong _cachedFirst;
     private long _cachedBytes;
     private ulong _written;
     private ulong _rewriteToken;
 
-    public GroupLog(GroupId group, ILogStore store, StoredGroup stored, int entriesMax, long bytesMax)
+    public GroupLog(GroupId group, ILogStore store, StoredGroup stored, int entriesMax, long bytesMax, Action<LogFetch> fetch)
     {
         _group = group;
         _store = store;
         _entriesMax = entriesMax;
         _bytesMax = bytesMax;
+        _fetched = new FetchedEntries(group, fetch);
+        _terms = TermRuns.Read(store, group, stored);
         Base = stored.Base;
         LastIndex = stored.LastIndex;
         Snapshot = stored.Snapshot;
@@ -49,14 +55,13 @@ internal sealed class GroupLog : ILogReader
 
     private bool IsOverLimit => CachedEntries > _entriesMax || _cachedBytes > _bytesMax;
 
-    public ulong TermAt(ulong index)
-    {
-        if (index >= _cachedFirst && index <= LastIndex)
-            return Slot(index).Term;
-        if (index == Base.Index)
-            return Base.Term;
-        return index > Base.Index && index <= LastIndex ? _store.TermAt(_group, index) : throw OutOfRange(index);
-    }
+    public ulong TermAt(ulong index) => index >= Base.Index && index <= LastIndex ? _terms.TermAt(index) : throw OutOfRange(index);
+
+    public bool Prefetch(ulong index) => index >= _cachedFirst || index < FirstIndex || _fetched.Prefetch(index, _cachedFirst - 1);
+
+    /// <summary>A fetch that <see cref="Prefetch"/> began has ended.</summary>
+    /// <exception cref="LogReadException">The store can't read entries that the log still holds.</exception>
+    public void OnFetched(LogFetch fetch) => _fetched.Take(fetch, FirstIndex);
 
     public int Read(ulong from, Span<Entry> into, long bytesMax)
     {
@@ -68,7 +73,8 @@ internal sealed class GroupLog : ILogReader
             // Entries in the ring are never read from the store, because the store may still hold a suffix that a pending truncation will
             // remove.
             int stored = (int)Math.Min((ulong)into.Length, _cachedFirst - from);
-            count = _store.Read(_group, from, into[..stored], bytesMax);
+            if (!_fetched.TryRead(from, into[..stored], bytesMax, out count))
+                count = _store.Read(_group, from, into[..stored], bytesMax);
             if (count < stored)
                 return count;
             foreach (ref readonly Entry entry in into[..count])
@@ -122,6 +128,7 @@ internal sealed class GroupLog : ILogReader
         Invariant.Holds(newBase.Index <= Snapshot.Index, "only entries that a snapshot covers are compacted");
         Invariant.Holds(newBase.Index >= Base.Index && newBase.Index <= _written, "only written entries are compacted, and only once");
         Base = newBase;
+        _terms.Compact(newBase.Index);
     }
 
     /// <summary>
@@ -132,11 +139,13 @@ internal sealed class GroupLog : ILogReader
     {
         while (_cachedFirst <= LastIndex && (_cachedFirst <= Base.Index || ((isTight || IsOverLimit) && _cachedFirst <= _written)))
             DropFirst();
+        _fetched.Trim(FirstIndex, isTight);
     }
 
     /// <summary>Releases all entries.</summary>
     public void Close()
     {
+        _fetched.Clear();
         while (_cachedFirst <= LastIndex)
             DropFirst();
     }
@@ -149,6 +158,7 @@ internal sealed class GroupLog : ILogReader
         entry.Retain();
         LastIndex++;
         Slot(LastIndex) = entry;
+        _terms.Append(entry.Position);
         _cachedBytes += entry.SizeBytes;
     }
 
@@ -163,6 +173,8 @@ internal sealed class GroupLog : ILogReader
             _cachedFirst = from;
         }
 
+        _terms.Truncate(from);
+        _fetched.Clear();
         _written = Math.Min(_written, from - 1);
         _rewriteToken = token;
     }
@@ -171,6 +183,7 @@ internal sealed class GroupLog : ILogReader
     {
         Close();
         Base = snapshot.Position;
+        _terms = new TermRuns(Base);
         Snapshot = snapshot;
         LastIndex = snapshot.Index;
         _cachedFirst = LastIndex + 1;

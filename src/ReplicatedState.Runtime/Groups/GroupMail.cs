@@ -23,6 +23,9 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     public void OnPersisted(Persist operation) => Post(ShardMail.Persisted(replica, operation));
 
     /// <inheritdoc/>
+    public void OnFetched(LogFetch fetch) => Post(ShardMail.Fetched(replica, fetch));
+
+    /// <inheritdoc/>
     public void OnSnapshotRecorded(SnapshotMeta snapshot) => Post(ShardMail.SnapshotRecorded(replica, snapshot));
 
     /// <inheritdoc/>

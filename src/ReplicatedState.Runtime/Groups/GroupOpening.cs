@@ -17,7 +17,9 @@ internal static class GroupOpening
     {
         StoredGroup stored = services.Stored[group.Id];
         RaftOptions raft = services.Node.Options.Raft;
-        var log = new GroupLog(group.Id, services.Store, stored, raft.LogCacheSize, raft.LogCacheBytes);
+        GroupReplica? replica = null;
+        var log = new GroupLog(
+            group.Id, services.Store, stored, raft.LogCacheSize, raft.LogCacheBytes, fetch => services.Fetcher.Post(fetch, replica!.Mail));
         HardState hardState = stored.HardState;
         if (HasNotBegun(stored) && !group.FirstConfiguration.Voters.IsEmpty)
         {
@@ -25,7 +27,7 @@ internal static class GroupOpening
             shard.HasPosted = true;
         }
 
-        var replica = new GroupReplica(services, shard, group, log, new PersistedState(hardState, stored.Snapshot.Index));
+        replica = new GroupReplica(services, shard, group, log, new PersistedState(hardState, stored.Snapshot.Index));
         Begin(replica, services);
         return replica;
     }

@@ -59,6 +59,8 @@ internal sealed record GroupServices
 
     public required StorageWorker Storage { get; init; }
 
+    public required LogFetcher Fetcher { get; init; }
+
     public required SnapshotWorker Snapshots { get; init; }
 
     public required PeerRegistry Peers { get; init; }

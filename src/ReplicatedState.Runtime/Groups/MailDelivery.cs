@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Storage;
@@ -21,6 +22,10 @@ internal static class MailDelivery
                 break;
             case ShardMailKind.Persisted:
                 replica.OnPersisted(mail.Number, mail.Last);
+                break;
+            case ShardMailKind.Fetched:
+                parts.Log.OnFetched((LogFetch)mail.Subject!);
+                parts.Core.OnEntriesFetched();
                 break;
             case ShardMailKind.SnapshotRecorded:
                 replica.OnSnapshotRecorded((SnapshotMeta)mail.Subject!);

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Storage;
@@ -19,6 +20,9 @@ internal enum ShardMailKind : byte
 
     /// <summary>An operation of a group is durable.</summary>
     Persisted,
+
+    /// <summary>A read of older entries has ended.</summary>
+    Fetched,
 
     /// <summary>The metadata of a snapshot of the own state is durable.</summary>
     SnapshotRecorded,
@@ -104,6 +108,9 @@ internal readonly struct ShardMail
 
     public static ShardMail Persisted(GroupReplica replica, Persist operation) =>
         new() { Kind = ShardMailKind.Persisted, Replica = replica, Number = operation.Token, Last = operation.Attested.Index };
+
+    public static ShardMail Fetched(GroupReplica replica, LogFetch fetch) =>
+        new() { Kind = ShardMailKind.Fetched, Replica = replica, Subject = fetch };
 
     public static ShardMail SnapshotRecorded(GroupReplica replica, SnapshotMeta snapshot) =>
         new() { Kind = ShardMailKind.SnapshotRecorded, Replica = replica, Subject = snapshot };

@@ -10,4 +10,7 @@ internal interface IStorageClient
 
     /// <summary>The record of a snapshot is durable.</summary>
     void OnSnapshotRecorded(SnapshotMeta snapshot);
+
+    /// <summary>A read of older entries has ended. Called by the fetcher.</summary>
+    void OnFetched(LogFetch fetch);
 }

@@ -110,8 +110,8 @@ internal sealed class StorageWorker : ISpinningActor
         {
             _metrics.StorageErrors?.Add(1);
             _node.Fail(
-                "A write or sync of the log failed, so it isn't known what the disk holds. The node stops and acknowledges nothing more. "
-                + $"Free or replace the disk and restart; the checks at start tell whether the data is whole. Cause: {failure.Message}",
+                "A write or sync of the log failed, so it isn't known what the log holds. The node stops and acknowledges nothing more. "
+                + $"Remove the cause and restart; the checks at start tell whether the data is whole. Cause: {failure.Message}",
                 failure);
             return false;
         }

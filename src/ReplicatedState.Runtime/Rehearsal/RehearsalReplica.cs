@@ -40,7 +40,7 @@ internal sealed class RehearsalReplica : IApplyObserver, IDisposable
         _sent = sent;
         _payloads = new PayloadWriter(_slabs, PayloadSlabBytes);
         _inbound = new InboundFramePool(_slabs);
-        _log = new GroupLog(Group, _store, StoredGroup.Empty, 256, 1 << 20);
+        _log = new GroupLog(Group, _store, StoredGroup.Empty, 256, 1 << 20, static _ => { }); // only the stopped replica lags
         var hardState = new HardState(1, RaftId.None, 1);
         Persist first = Persist.OfFirstEntries(
             hardState, [new Entry(1, 1, EntryKind.Config, 0, Payload.Of(ConfigurationCodec.Encode(members)))], replaceFrom: null);

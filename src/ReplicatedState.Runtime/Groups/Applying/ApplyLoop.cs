@@ -70,8 +70,9 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <inheritdoc cref="MachineLoans.CallMs"/>
     public long CallMs => _loans.CallMs;
 
-    /// <summary>True while committed entries wait to be applied.</summary>
-    public bool HasMore => !IsSuspended && !_machine.IsLent && !_machine.IsStopped && !AwaitsStateHash && _machine.Applied < Through;
+    /// <summary>True while committed entries can be applied. If the next one has left the cache, it is fetched first.</summary>
+    public bool HasMore => !IsSuspended && !_machine.IsLent && !_machine.IsStopped && !AwaitsStateHash && _machine.Applied < Through
+        && _log.Prefetch(_machine.Applied + 1);
 
     /// <summary>Entries up to an index are committed.</summary>
     public void Extend(ulong through) => Through = Math.Max(Through, through);

@@ -164,24 +164,24 @@ public sealed partial class JournalLogStore : ILogStore
     /// <inheritdoc/>
     public int Read(GroupId group, ulong from, Span<Entry> into, long bytesMax)
     {
-        lock (_gate)
+        for (int count = 0; ; count++)
         {
-            ThrowIfUnusable();
-            JournalGroup log = Find(group);
-            if (from <= log.Base.Index || from > log.LastIndex + 1)
-                throw OutOfRange(log, from);
-            int count = 0;
-            long bytes = 0;
-            for (ulong index = from; index <= log.LastIndex && count < into.Length; index++)
+            // Locked for one entry at a time, so that a long read from a cold disk doesn't delay the writer.
+            lock (_gate)
             {
+                ThrowIfUnusable();
+                JournalGroup log = Find(group);
+                ulong index = from + (ulong)count;
+                if (index <= log.Base.Index || from > log.LastIndex + 1)
+                    throw OutOfRange(log, index);
+                if (index > log.LastIndex || count == into.Length)
+                    return count;
                 Entry entry = ReadEntry(log, index);
-                bytes += entry.SizeBytes;
-                if (count > 0 && bytes > bytesMax)
-                    break;
-                into[count++] = entry;
+                bytesMax -= entry.SizeBytes;
+                if (count > 0 && bytesMax < 0)
+                    return count;
+                into[count] = entry;
             }
-
-            return count;
         }
     }
 

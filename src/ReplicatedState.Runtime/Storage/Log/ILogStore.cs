@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Storage;
 /// <remarks>
 /// All methods that write are called by one thread, the storage thread. Meanwhile any thread may call <see cref="Read"/> and
 /// <see cref="TermAt"/>, for indexes that were written before. After an exception from a write or a sync, the store is unusable: every
-/// later call throws.
+/// later call throws. So a store that can overcome a failure, such as a lost connection, does that inside the call. A read of entries that
+/// are truncated or compacted at the same time may fail or return their replacements; the node drops its result.
 /// </remarks>
 public interface ILogStore : IDisposable
 {

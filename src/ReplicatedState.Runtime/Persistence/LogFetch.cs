@@ -1,0 +1,36 @@
+using System.Runtime.ExceptionServices;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Runtime.Persistence;
+
+/// <summary>One read of consecutive entries from the store. A shard creates it, the fetcher runs it, and the shard gets it back.</summary>
+internal sealed class LogFetch(GroupId group, ulong from, ulong through)
+{
+    private const int EntriesMax = 1024;
+    private const long BytesMax = 1024 * 1024;
+
+    public ulong From => from;
+
+    public ReadOnlyMemory<Entry> Entries { get; private set; }
+
+    /// <summary>Why the read failed. Only the shard knows whether that matters: it may have removed the entries meanwhile.</summary>
+    public ExceptionDispatchInfo? Failure { get; private set; }
+
+    /// <summary>Whether the shard has read the last of the entries.</summary>
+    public bool IsUsedUp { get; set; }
+
+    public void Run(ILogStore store)
+    {
+        try
+        {
+            var entries = new Entry[Math.Min(EntriesMax, through - from + 1)];
+            Entries = entries.AsMemory(0, store.Read(group, from, entries, BytesMax));
+            Invariant.Holds(!Entries.IsEmpty, "the store holds the entries that were written");
+        }
+        catch (Exception error)
+        {
+            Failure = ExceptionDispatchInfo.Capture(error);
+        }
+    }
+}
