@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Storage.PostgreSql;
 using ReplicatedState.Storage.ZoneTree;
 
 namespace ReplicatedState.Cli;
@@ -7,15 +8,38 @@ namespace ReplicatedState.Cli;
 /// <summary>Opens the log store that <c>--store</c> names.</summary>
 internal static class LogStores
 {
-    public static Option<string> CreateOption() =>
-        new Option<string>("--store") { Description = "The log store of the directory.", DefaultValueFactory = static _ => "zonetree" }
-            .AcceptOnlyFromAmong("zonetree", "journal");
+    // The variables that a node reads. As an argument, the password would show in the list of processes.
+    private const string ConnectionVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__CONNECTION_STRING";
+    private const string SchemaVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__SCHEMA";
 
-    public static ILogStore Open(DataDirectory directory, string type) => type == "journal"
-        ? JournalLogStore.Open(directory.Disk, directory.LogPath)
-        : ZoneTreeLogStore.Open(directory.Disk, directory.LogPath);
+    public static Option<string> CreateOption() => new Option<string>("--store")
+    {
+        Description = "The log store. auto: the one that wrote the directory, and zonetree for a new one.",
+        DefaultValueFactory = static _ => "auto",
+    }.AcceptOnlyFromAmong("auto", "zonetree", "journal", "postgres");
 
-    public static ILogStore OpenExisting(DataDirectory directory, string type) => directory.Disk.DirectoryExists(directory.LogPath)
+    public static ILogStore Open(DataDirectory directory, string type)
+    {
+        string? found = LogStoreType.Of(directory);
+        if (type != "auto" && found is not null && found != type)
+            throw new StorageFailedException($"The log of {directory.Path} was written by the store '{found}': leave --store out.");
+        return (found ?? type) switch
+        {
+            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath),
+            "postgres" => PostgresLogStore.Open(directory, ReadPostgresOptions()),
+            _ => ZoneTreeLogStore.Open(directory.Disk, directory.LogPath),
+        };
+    }
+
+    public static ILogStore OpenExisting(DataDirectory directory, string type) => LogStoreType.Of(directory) is not null
         ? Open(directory, type)
         : throw new StorageFailedException($"The data directory {directory.Path} holds no log ({directory.LogPath}).");
+
+    private static PostgresOptions ReadPostgresOptions() => new()
+    {
+        ConnectionString = Environment.GetEnvironmentVariable(ConnectionVariable)
+            ?? throw new StorageFailedException($"The log is in PostgreSQL: set {ConnectionVariable}."),
+        Schema = Environment.GetEnvironmentVariable(SchemaVariable) ?? "",
+        ReconnectTimeout = TimeSpan.Zero,
+    };
 }

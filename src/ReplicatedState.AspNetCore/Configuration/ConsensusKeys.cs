@@ -67,6 +67,19 @@ internal static class ConsensusKeys
 
         Text("storage.type", o => o.Storage.Type, (o, v) => o.Storage.Type = v.ToLowerInvariant()),
         Text("storage.path", o => o.Storage.Path, (o, v) => o.Storage.Path = v),
+        Text(
+            "storage.postgres_options.connection_string",
+            o => o.Storage.Postgres.ConnectionString,
+            (o, v) => o.Storage.Postgres.ConnectionString = v),
+        Time(
+            "storage.postgres_options.command_timeout",
+            o => o.Storage.Postgres.CommandTimeout,
+            (o, v) => o.Storage.Postgres.CommandTimeout = v),
+        Time(
+            "storage.postgres_options.reconnect_timeout",
+            o => o.Storage.Postgres.ReconnectTimeout,
+            (o, v) => o.Storage.Postgres.ReconnectTimeout = v),
+        Text("storage.postgres_options.schema", o => o.Storage.Postgres.Schema, (o, v) => o.Storage.Postgres.Schema = v),
         Number("storage.max_batch_size", o => o.Storage.MaxBatchSize, (o, v) => o.Storage.MaxBatchSize = v),
         Time("storage.max_batch_delay", o => o.Storage.MaxBatchDelay, (o, v) => o.Storage.MaxBatchDelay = v),
         Switch("storage.compact_on_start", o => o.Storage.CompactOnStart, (o, v) => o.Storage.CompactOnStart = v),

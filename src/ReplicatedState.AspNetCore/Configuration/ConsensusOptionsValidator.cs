@@ -129,7 +129,7 @@ internal static class ConsensusOptionsValidator
         StorageSection storage = options.Storage;
         switch (storage.Type)
         {
-            case "zonetree":
+            case "zonetree" or "journal" or "file":
                 break;
             case "memory":
                 report.Warn("storage.type: 'memory' forgets the log when the process ends; for tests only");
@@ -139,17 +139,20 @@ internal static class ConsensusOptionsValidator
             case "badger" or "boltdb" or "pebble":
                 report.Warn($"storage.type: there is no '{storage.Type}' for .NET; using zonetree");
                 break;
-            case "postgres" or "journal" or "file":
-                report.Refuse($"storage.type: the store '{storage.Type}' is not built yet: use zonetree");
+            case "postgres":
+                if (string.IsNullOrWhiteSpace(storage.Postgres.ConnectionString))
+                    report.Refuse("storage.type: 'postgres' needs storage.postgres_options.connection_string");
                 break;
             default:
-                string? nearest = NearestName.Of(storage.Type, ["zonetree", "memory"]);
+                string? nearest = NearestName.Of(storage.Type, ["zonetree", "journal", "postgres", "memory"]);
                 report.Refuse(
                     $"storage.type: there is no store '{storage.Type}': "
-                    + $"{(nearest is null ? "use zonetree or memory" : $"did you mean '{nearest}'?")}");
+                    + $"{(nearest is null ? "use zonetree, journal, postgres or memory" : $"did you mean '{nearest}'?")}");
                 break;
         }
 
+        if (storage.Type != "postgres" && storage.Postgres.ConnectionString.Length > 0)
+            report.Warn($"storage.postgres_options has no effect, because storage.type is '{storage.Type}'");
         if (storage.Path.Length == 0)
             report.Refuse("storage.path is empty");
         if (storage.Path.StartsWith('~'))

@@ -18,9 +18,6 @@ internal static class PlannedKeys
             "use storage.sync_writes, which determines whether entries are synced before they are acknowledged"),
         new("storage.bolt_options.no_grow_sync", TunesOtherStore: true),
         new("storage.bolt_options.initial_mmap_size", TunesOtherStore: true),
-        new("storage.postgres_options.connection_string", null, "the PostgreSQL store is not built yet"),
-        new("storage.postgres_options.schema", null, "the PostgreSQL store is not built yet"),
-        new("storage.postgres_options.command_timeout", null, "the PostgreSQL store is not built yet"),
 
         new("discovery.type", "static", "this version finds its peers in the list 'peers' only", PeersSuffice: true),
         new("discovery.endpoints"),

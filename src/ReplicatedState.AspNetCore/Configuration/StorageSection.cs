@@ -1,10 +1,15 @@
+using ReplicatedState.Runtime.Storage;
+
 namespace ReplicatedState.AspNetCore;
 
 /// <summary>Where and how the log is stored: keys <c>storage.*</c>.</summary>
 public sealed class StorageSection
 {
-    /// <summary>The log store: <c>zonetree</c>, or <c>memory</c> for tests. Default: <c>zonetree</c>.</summary>
+    /// <summary>The log store: <c>zonetree</c>, the default, <c>journal</c>, <c>postgres</c>, or <c>memory</c> for tests.</summary>
     public string Type { get; set; } = "zonetree";
+
+    /// <summary>The database of the store <c>postgres</c>.</summary>
+    public PostgresOptions Postgres { get; } = new();
 
     /// <summary>The data directory of this node. Only one process at a time can use it. Default: "./data/consensus".</summary>
     public string Path { get; set; } = "./data/consensus";

@@ -7,7 +7,6 @@ using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Storage.ZoneTree;
 
 namespace ReplicatedState.AspNetCore.Hosting;
 
@@ -21,6 +20,7 @@ internal static class NodeFactory
         IScheduler scheduler,
         IClock clock,
         IDisk disk,
+        LogStoreFactory stores,
         IMeterFactory meters,
         ILoggerFactory loggers)
     {
@@ -29,7 +29,7 @@ internal static class NodeFactory
             new NodeServices
             {
                 Disk = disk,
-                OpenLogStore = directory => OpenLogStore(configuration.Options.Storage, directory, loggers),
+                OpenLogStore = stores.Open,
                 Transport = transport,
                 Scheduler = scheduler,
                 Clock = clock,
@@ -39,20 +39,6 @@ internal static class NodeFactory
             },
             [.. machines]);
     }
-
-    /// <summary>Opens the log store that the configuration names.</summary>
-    public static ILogStore OpenLogStore(StorageSection storage, DataDirectory directory, ILoggerFactory loggers) =>
-        storage.Type == "memory"
-            ? new MemoryLogStore()
-            : ZoneTreeLogStore.Open(directory.Disk, directory.LogPath, StoreOptionsOf(storage), loggers.CreateLogger<ZoneTreeLogStore>());
-
-    /// <summary>Converts the options of the log store.</summary>
-    public static ZoneTreeLogStoreOptions StoreOptionsOf(StorageSection storage) => new()
-    {
-        SegmentBytes = storage.MemTableSize,
-        FrozenBytesMax = storage.MemTableSize * storage.MemTables,
-        MergeOnOpen = storage.CompactOnStart,
-    };
 
     /// <summary>Converts the configuration to the runtime's options and units.</summary>
     public static NodeOptions OptionsOf(NodeConfiguration configuration)

@@ -141,8 +141,10 @@ public static class ReplicatedStateApplicationBuilderExtensions
             provider.GetRequiredService<IScheduler>(),
             provider.GetRequiredService<IClock>(),
             provider.GetRequiredService<IDisk>(),
+            provider.GetRequiredService<LogStoreFactory>(),
             provider.GetRequiredService<IMeterFactory>(),
             provider.GetRequiredService<ILoggerFactory>()));
+        services.AddSingleton<LogStoreFactory>();
         services.AddSingleton<IRequestSink>(static provider => provider.GetRequiredService<ReplicatedNode>());
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
         services.AddSingleton<ConfigurationReload>();

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 using Microsoft.Extensions.Options;
 using ReplicatedState.AspNetCore.Configuration;
@@ -50,7 +49,9 @@ internal sealed class ConfiguredParts : IDisposable
     /// <summary>The runtime's options. A test can replace them by those of a running node.</summary>
     public NodeOptions Node { get; set; }
 
-    public ZoneTreeLogStoreOptions Store => NodeFactory.StoreOptionsOf(Configuration.Options.Storage);
+    public ZoneTreeLogStoreOptions Store => LogStoreFactory.ZoneTreeOptionsOf(Configuration.Options.Storage);
+
+    public PostgresOptions Postgres => Configuration.Options.Storage.Postgres;
 
     public GrpcTransportOptions Transport => _host.Services.GetRequiredService<IOptions<GrpcTransportOptions>>().Value;
 
@@ -78,10 +79,10 @@ internal sealed class ConfiguredParts : IDisposable
     }
 
     /// <summary>The type of the log store that the node opens.</summary>
-    public string StoreType()
+    public string StoreType(string? path = null)
     {
-        using var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), Path.Combine(_root, "data"));
-        using ILogStore store = NodeFactory.OpenLogStore(Configuration.Options.Storage, directory, NullLoggerFactory.Instance);
+        using var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), path ?? Path.Combine(_root, "data"));
+        using ILogStore store = _host.Services.GetRequiredService<LogStoreFactory>().Open(directory);
         return store.GetType().Name;
     }
 

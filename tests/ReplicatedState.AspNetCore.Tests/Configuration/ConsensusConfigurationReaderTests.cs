@@ -111,7 +111,7 @@ public sealed class ConsensusConfigurationReaderTests
     [InlineData("security:enable_encryption", "true", "security.encryption_key is missing")]
     [InlineData("admin_api:enable_auth", "true", "set admin_api.api_key")]
     [InlineData("discovery:type", "consul", "in the list 'peers' only")]
-    [InlineData("storage:type", "postgres", "not built yet")]
+    [InlineData("storage:type", "postgres", "needs storage.postgres_options.connection_string")]
     [InlineData("transport:type", "udp", "use grpc or tcp")]
     public void Keys_of_missing_security_or_infrastructure_features_are_refused(string key, string value, string sentence) =>
         Configured.From(Values(($"consensus:{key}", value))).RefusedWith(sentence);

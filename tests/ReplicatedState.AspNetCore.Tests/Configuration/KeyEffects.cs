@@ -61,6 +61,10 @@ internal static class KeyEffects
         new("upgrade.auto_activate", "true", e => e.Node.Upgrade.AutoActivate, true),
 
         new("storage.type", "memory", e => e.StoreType(), "MemoryLogStore"),
+        new("storage.postgres_options.connection_string", "Host=db", e => e.Postgres.ConnectionString, "Host=db"),
+        new("storage.postgres_options.schema", "own", e => e.Postgres.Schema, "own"),
+        new("storage.postgres_options.command_timeout", "3s", e => e.Postgres.CommandTimeout, TimeSpan.FromSeconds(3)),
+        new("storage.postgres_options.reconnect_timeout", "2m", e => e.Postgres.ReconnectTimeout, TimeSpan.FromMinutes(2)),
         new("storage.path", "/srv/node", e => e.Node.Storage.Path, "/srv/node"),
         new("storage.bolt_options.timeout", "2s", e => e.Configuration.Options.Storage.LockTimeout, TimeSpan.FromSeconds(2)),
         new("storage.max_batch_size", "20", e => e.Node.Storage.MaxBatchSize, 20),

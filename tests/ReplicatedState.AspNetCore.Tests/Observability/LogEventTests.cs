@@ -8,7 +8,7 @@ public sealed class LogEventTests
 {
     [Theory]
     [InlineData("Node", "Runtime")]
-    [InlineData("Transport", "Transport Client Storage.ZoneTree")]
+    [InlineData("Transport", "Transport Client Storage.ZoneTree Storage.PostgreSql")]
     [InlineData("AspNetCore", "AspNetCore")]
     public void Every_event_has_an_id_of_its_own_and_a_row_that_says_what_to_do(string category, string assemblies)
     {

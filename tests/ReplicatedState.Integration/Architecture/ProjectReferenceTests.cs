@@ -12,6 +12,7 @@ public sealed class ProjectReferenceTests
         ["ReplicatedState.Consensus"] = [],
         ["ReplicatedState.Runtime"] = ["ReplicatedState.Abstractions", "ReplicatedState.Consensus"],
         ["ReplicatedState.Client"] = ["ReplicatedState.Abstractions"],
+        ["ReplicatedState.Storage.PostgreSql"] = ["ReplicatedState.Runtime"],
         ["ReplicatedState.Storage.ZoneTree"] = ["ReplicatedState.Runtime", "ReplicatedState.Consensus", "ReplicatedState.Abstractions"],
         ["ReplicatedState.Transport.Grpc"] = ["ReplicatedState.Transport", "ReplicatedState.Runtime", "ReplicatedState.Client"],
         ["ReplicatedState.Transport"] =
@@ -21,7 +22,7 @@ public sealed class ProjectReferenceTests
         ["ReplicatedState.AspNetCore"] =
             ["ReplicatedState.Runtime", "ReplicatedState.Client", "ReplicatedState.Storage.ZoneTree", "ReplicatedState.Transport.Grpc"],
         ["ReplicatedState.OpenApi"] = ["ReplicatedState.AspNetCore"],
-        ["rsctl"] = ["ReplicatedState.Runtime", "ReplicatedState.Storage.ZoneTree"],
+        ["rsctl"] = ["ReplicatedState.Runtime", "ReplicatedState.Storage.PostgreSql", "ReplicatedState.Storage.ZoneTree"],
         ["ReplicatedState"] =
         [
             "ReplicatedState.Abstractions", "ReplicatedState.AspNetCore", "ReplicatedState.Client", "ReplicatedState.Runtime",

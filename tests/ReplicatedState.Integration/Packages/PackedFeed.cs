@@ -13,6 +13,7 @@ public sealed class PackedFeed : IAsyncLifetime
         "src/ReplicatedState.Transport",
         "src/ReplicatedState.Storage.ZoneTree", "src/ReplicatedState.Transport.Grpc", "src/ReplicatedState.AspNetCore",
         "src/ReplicatedState", "src/ReplicatedState.OpenApi", "src/ReplicatedState.Testing", "templates/ReplicatedState.Templates",
+        "src/ReplicatedState.Storage.PostgreSql",
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("packed-").FullName;

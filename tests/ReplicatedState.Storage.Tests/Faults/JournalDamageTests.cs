@@ -1,6 +1,6 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.CrashSweep.Workload;
 using ReplicatedState.Runtime.Storage;
-using ReplicatedState.Storage.Tests.PowerCuts;
 using ReplicatedState.Testing;
 using static ReplicatedState.Storage.Tests.Log.Operations;
 
@@ -19,9 +19,9 @@ public sealed class JournalDamageTests
     [Fact]
     public void A_flipped_bit_anywhere_is_refused_or_changes_nothing()
     {
-        var workload = new LogWorkload(5);
+        var model = new LogModel();
         using (JournalLogStore store = Open())
-            workload.Run(store, 30);
+            new LogWorkload(store, model, seed: 5).Run(syncs: 30);
         int refused = 0;
         foreach (string name in _disk.ListFiles(Directory))
         {
@@ -30,7 +30,7 @@ public sealed class JournalDamageTests
             {
                 int bit = (int)(offset % 8);
                 _disk.FlipBit(path, offset, bit);
-                refused += RefusesOrShowsAll(workload) ? 1 : 0;
+                refused += RefusesOrShowsAll(model) ? 1 : 0;
                 _disk.FlipBit(path, offset, bit);
             }
         }
@@ -180,7 +180,7 @@ public sealed class JournalDamageTests
 
     private JournalLogStore Open() => JournalLogStore.Open(_disk, Directory, Options);
 
-    private bool RefusesOrShowsAll(LogWorkload workload)
+    private bool RefusesOrShowsAll(LogModel model)
     {
         SimulatedDisk copy = _disk.Copy(seed: 1);
         JournalLogStore store;
@@ -194,7 +194,7 @@ public sealed class JournalDamageTests
         }
 
         using (store)
-            workload.Verify(store);
+            model.Verify(store);
         return false;
     }
 

@@ -1,0 +1,39 @@
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Storage.ZoneTree;
+
+namespace ReplicatedState.AspNetCore.Hosting;
+
+/// <summary>Opens the log store that <c>storage.type</c> names.</summary>
+internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFactory loggers, PostgresStoreOpener? openPostgres = null)
+{
+    public static ZoneTreeLogStoreOptions ZoneTreeOptionsOf(StorageSection storage) => new()
+    {
+        SegmentBytes = storage.MemTableSize,
+        FrozenBytesMax = storage.MemTableSize * storage.MemTables,
+        MergeOnOpen = storage.CompactOnStart,
+    };
+
+    public ILogStore Open(DataDirectory directory)
+    {
+        StorageSection storage = configuration.Options.Storage;
+        string type = storage.Type switch
+        {
+            "badger" or "boltdb" or "pebble" => "zonetree",
+            "file" => "journal",
+            _ => storage.Type,
+        };
+        LogStoreType.Require(directory, type);
+        return type switch
+        {
+            "memory" => new MemoryLogStore(),
+            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath),
+            "postgres" => openPostgres?.Invoke(directory, storage.Postgres, loggers) ?? throw new InvalidConfigurationException(
+                "storage.type is 'postgres': add the package ReplicatedState.Storage.PostgreSql to the application, "
+                + "and call builder.Services.AddPostgresLogStore()."),
+            _ => ZoneTreeLogStore.Open(
+                directory.Disk, directory.LogPath, ZoneTreeOptionsOf(storage), loggers.CreateLogger<ZoneTreeLogStore>()),
+        };
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text;
+using Npgsql;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Storage.PostgreSql;
+
+/// <summary>The server and the schema of a store: checked settings, new connections, and their name in messages.</summary>
+internal sealed class Database : IDisposable
+{
+    public const string WayOut = "If the log is lost, empty the data directory, drop the schema and replace the member.";
+    private const string Keys = "storage.postgres_options.";
+    private readonly NpgsqlDataSource _source;
+
+    public Database(PostgresOptions options, string schema)
+    {
+        // PostgreSQL cuts longer names, so two nodes could get one schema.
+        if (Encoding.UTF8.GetByteCount(schema) is 0 or > 63 || schema.Any(char.IsControl))
+            throw new InvalidConfigurationException($"{Keys}schema is '{schema}': set a name of 1 to 63 bytes without control characters.");
+        if (options.CommandTimeout < TimeSpan.FromSeconds(1) || options.CommandTimeout > TimeSpan.FromMinutes(15))
+            throw new InvalidConfigurationException($"{Keys}command_timeout must be between 1s and 15m.");
+        if (options.ReconnectTimeout < TimeSpan.Zero)
+            throw new InvalidConfigurationException($"{Keys}reconnect_timeout must not be negative.");
+        NpgsqlConnectionStringBuilder settings = Parse(options.ConnectionString);
+        settings.ApplicationName ??= "ReplicatedState";
+        // The lock ends with the session, so closing a connection must end the session.
+        settings.Pooling = settings.Multiplexing = settings.Enlist = false;
+        settings.Timeout = settings.CommandTimeout = (int)Math.Ceiling(options.CommandTimeout.TotalSeconds);
+        settings.CancellationTimeout = -1; // a timeout breaks the connection at once
+        if (settings.Host!.Contains(',', StringComparison.Ordinal))
+            settings.TargetSessionAttributes = "primary";
+        Schema = schema;
+        ReconnectTimeout = options.ReconnectTimeout;
+        Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";
+        _source = new NpgsqlSlimDataSourceBuilder(settings.ConnectionString) { Name = "ReplicatedState" }
+            .EnableTransportSecurity()
+            .ConfigureTypeLoading(static types => types.EnableTypeLoading(false))
+            .Build();
+    }
+
+    public string Schema { get; }
+
+    /// <summary>The place of the log, without secrets.</summary>
+    public string Name { get; }
+
+    public TimeSpan ReconnectTimeout { get; }
+
+    public NpgsqlConnection Connect() => _source.OpenConnection();
+
+    public void Dispose() => _source.Dispose();
+
+    private static NpgsqlConnectionStringBuilder Parse(string text)
+    {
+        try
+        {
+            if (new NpgsqlConnectionStringBuilder(text) is { Host.Length: > 0 } settings)
+                return settings;
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)
+        {
+            // Npgsql's message may quote a part of the password.
+        }
+
+        string cause = text.Contains("://", StringComparison.Ordinal) ? "is a URL" : "has no Host, an unknown keyword or an invalid value";
+        throw new InvalidConfigurationException(
+            $"{Keys}connection_string {cause}. Write it as Host=db;Port=5432;Database=shop;Username=shop;Password='secret'.");
+    }
+}

@@ -1,0 +1,168 @@
+using Microsoft.Extensions.Logging;
+using Npgsql;
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Storage;
+
+namespace ReplicatedState.Storage.PostgreSql;
+
+/// <summary>Owns a schema, and commits each transaction to it exactly once, across lost connections.</summary>
+/// <remarks>
+/// The table <c>log</c> has one row, which every transaction updates: the process that writes, and the number of transactions. After a
+/// reconnect, the row tells whether the last transaction committed, whether the server has lost commits, and whether another process
+/// wrote while the lock was free.
+/// </remarks>
+internal sealed class SchemaWriter : IDisposable
+{
+    private const int Format = 1;
+    private readonly long _writerId = (long)new SystemEntropy().DrawUInt64();
+    private readonly DataDirectory _directory;
+    private readonly Database _database;
+    private readonly SchemaLock _lock;
+    private readonly Session _session;
+    private SchemaLink? _link;
+    private long _transactions;
+    private bool _isOpen;
+    private string? _warning;
+
+    public SchemaWriter(DataDirectory directory, SchemaLink? link, Database database, ILogger logger)
+    {
+        _directory = directory;
+        _link = link;
+        _transactions = link?.Transactions ?? 0;
+        _database = database;
+        _lock = new SchemaLock(database);
+        _session = new Session(database, Prepare, logger);
+    }
+
+    /// <summary>Takes the schema over, or creates it, and lets the caller read it.</summary>
+    public void Open(Action<NpgsqlConnection> read)
+    {
+        _session.Run(connection =>
+        {
+            connection.Execute("UPDATE log SET writer_id = $1", _writerId);
+            read(connection);
+            Transact(connection, []);
+        });
+        _isOpen = true;
+        SaveLink();
+    }
+
+    /// <summary>Commits the unsynced changes of groups.</summary>
+    public void Commit(IReadOnlyCollection<PostgresGroup> groups)
+    {
+        long before = _transactions;
+        // A commit whose answer was lost may not have reached a synchronous standby. An empty transaction behind it waits for that.
+        _session.Run(connection => Transact(connection, _transactions == before ? groups : []));
+    }
+
+    /// <summary>Checks that a server has this log with all its commits, and returns its row. Any thread.</summary>
+    public (long WriterId, long Transactions) Check(NpgsqlConnection connection)
+    {
+        long known = Volatile.Read(ref _transactions);
+        if (connection.Query("SELECT format FROM log", static row => row.GetInt32(0)) is not [Format])
+            throw Refusal("has another format. Start the release that wrote it.");
+        (long logId, long writerId, long transactions) = connection.Query(
+            "SELECT log_id, writer_id, transactions FROM log", static row => (row.GetInt64(0), row.GetInt64(1), row.GetInt64(2)))[0];
+        if (logId != _link?.LogId)
+        {
+            throw Refusal(
+                $"holds the log of another data directory than {_directory.Path}. Give each node its own storage.postgres_options.schema. "
+                + "If the directory was emptied to replace the member, drop the schema too.");
+        }
+
+        if (transactions < known)
+        {
+            throw Refusal(
+                $"has lost commits: it has {transactions} of {known}. Was the database restored, or an asynchronous standby promoted? "
+                + Database.WayOut);
+        }
+
+        return (writerId, transactions);
+    }
+
+    public void Dispose()
+    {
+        _session.Dispose();
+        if (_isOpen)
+            SaveLink();
+    }
+
+    private void SaveLink()
+    {
+        SchemaLink link = _link! with { Transactions = _transactions, Schema = _database.Schema };
+        if (link != _link)
+            (_link = link).Write(_directory);
+    }
+
+    private void Prepare(NpgsqlConnection connection)
+    {
+        // If this server has lost commits, the next start must know that too, however this process ends.
+        if (_isOpen)
+            SaveLink();
+        connection.Notice += (_, e) => _warning = e.Notice.InvariantSeverity == "WARNING" ? e.Notice.MessageText : _warning;
+        connection.Execute("SET synchronous_commit = on; SET client_min_messages = warning");
+        if (connection.Holds("current_setting('fsync') = 'off'"))
+            throw Refusal("is on a server with fsync = off, which loses commits in a power failure. Set fsync = on.");
+        if (connection.Holds("pg_is_in_recovery()"))
+            throw new TimeoutException("the server is a standby that hasn't been promoted");
+        _lock.Take(connection);
+        if (connection.Holds("to_regclass('log') IS NULL"))
+            Create(connection);
+        (long writerId, long transactions) = Check(connection);
+        if (_isOpen && (writerId != _writerId || transactions > _transactions + 1))
+            throw TakenOver();
+        Volatile.Write(ref _transactions, transactions);
+    }
+
+    private void Create(NpgsqlConnection connection)
+    {
+        if (_transactions > 0)
+        {
+            throw Refusal(
+                $"holds no log, but the data directory {_directory.Path} had one in the schema {Sql.Quote(_link!.Schema)}. "
+                + $"Check storage.postgres_options and the role's rights. {Database.WayOut}");
+        }
+
+        connection.Execute("BEGIN");
+        // IF NOT EXISTS would ask for the right to create schemas, also of a role that was given one.
+        if (connection.Holds("current_schema() IS NULL"))
+            connection.Execute($"CREATE SCHEMA {Sql.Quote(_database.Schema)}");
+        connection.Execute(
+            "CREATE TABLE log (format int PRIMARY KEY, log_id bigint NOT NULL, writer_id bigint NOT NULL, transactions bigint NOT NULL)");
+        connection.Execute(GroupTable.Definition);
+        connection.Execute(EntryTable.Definition);
+        // The file comes first: a schema without it would look like that of another node.
+        (_link = new SchemaLink(_writerId, 0, _database.Schema)).Write(_directory);
+        connection.Execute("INSERT INTO log VALUES ($1, $2, $2, 0)", Format, _writerId);
+        connection.Execute("COMMIT");
+    }
+
+    private void Transact(NpgsqlConnection connection, IReadOnlyCollection<PostgresGroup> groups)
+    {
+        using var batch = new NpgsqlBatch(connection);
+        batch.Add("BEGIN ISOLATION LEVEL READ COMMITTED");
+        NpgsqlBatchCommand count = batch.Add(
+            "UPDATE log SET transactions = transactions + 1 WHERE writer_id = $1 AND transactions = $2", _writerId, _transactions);
+        foreach (PostgresGroup group in groups)
+        {
+            GroupTable.Save(batch, group);
+            EntryTable.Delete(batch, group);
+        }
+
+        batch.ExecuteNonQuery();
+        if (count.Rows != 1)
+            throw TakenOver();
+        EntryTable.Copy(connection, groups);
+        _warning = null;
+        connection.Execute("COMMIT");
+        // If the wait for a synchronous standby is cancelled, COMMIT succeeds with a warning.
+        if (_warning is not null)
+            throw new TimeoutException(_warning);
+        Volatile.Write(ref _transactions, _transactions + 1);
+    }
+
+    private StorageFailedException TakenOver() =>
+        Refusal("was written by another process. Does a node run on a copy of this data directory? Keep only one of the two.");
+
+    private StorageFailedException Refusal(string what) => new($"The {_database.Name} {what}");
+}

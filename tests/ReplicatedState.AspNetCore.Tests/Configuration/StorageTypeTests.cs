@@ -1,0 +1,29 @@
+namespace ReplicatedState.AspNetCore.Tests.Configuration;
+
+public sealed class StorageTypeTests : IDisposable
+{
+    private readonly string _data = Directory.CreateTempSubdirectory("storage-type-").FullName;
+
+    public void Dispose() => Directory.Delete(_data, recursive: true);
+
+    [Theory]
+    [InlineData("journal", "File", "JournalLogStore", "zonetree")]
+    [InlineData("zonetree", "badger", "ZoneTreeLogStore", "journal")]
+    public void A_log_is_opened_only_by_the_store_that_wrote_it(string type, string alias, string store, string other)
+    {
+        Assert.Equal(store, Open(type));
+        Assert.All([other, "memory", "postgres"], changed => Assert.Contains(
+            $"Set storage.type to '{type}'", Assert.Throws<StorageFailedException>(() => Open(changed)).Message, StringComparison.Ordinal));
+        Assert.Equal(store, Open(alias));
+    }
+
+    [Fact]
+    public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
+        "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);
+
+    private string Open(string type)
+    {
+        using var parts = new ConfiguredParts(("storage.type", type), ("storage.postgres_options.connection_string", "Host=db.invalid"));
+        return parts.StoreType(_data);
+    }
+}

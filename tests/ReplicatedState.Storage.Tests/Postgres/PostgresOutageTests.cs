@@ -1,0 +1,165 @@
+using System.Text;
+using ReplicatedState.CrashSweep.Postgres;
+using ReplicatedState.CrashSweep.Workload;
+using ReplicatedState.Storage.PostgreSql;
+
+namespace ReplicatedState.Storage.Tests.Postgres;
+
+public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(server)
+{
+    [SkippableTheory]
+    [InlineData(nameof(Cut.LostRequest))]
+    [InlineData(nameof(Cut.LostAnswer))]
+    [InlineData(nameof(Cut.HalfOpenConnection))]
+    [InlineData(nameof(Cut.ServerCrash))]
+    public void A_commit_with_an_unknown_outcome_takes_effect_once(string cut)
+    {
+        using var proxy = new CuttingProxy(Server);
+        Options.ConnectionString = proxy.ConnectionString;
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+        proxy.Arm(Enum.Parse<Cut>(cut), request => request.AsSpan().IndexOf("COMMIT\0"u8) >= 0);
+        Add(store, "b");
+        Assert.False(proxy.IsArmed);
+        Add(store, "c");
+        Assert.Equal("abc", Letters(store));
+    }
+
+    [SkippableTheory]
+    [InlineData("UPDATE log")]
+    [InlineData("COPY")]
+    [InlineData("PGCOPY")]
+    [InlineData("COMMIT\0")]
+    public void A_request_without_an_answer_is_repeated_after_the_command_timeout(string text)
+    {
+        using var proxy = new CuttingProxy(Server);
+        (Options.ConnectionString, Options.CommandTimeout) = (proxy.ConnectionString, TimeSpan.FromSeconds(1));
+        using PostgresLogStore store = Open();
+        proxy.Arm(Cut.Silence, request => Encoding.Latin1.GetString(request).Contains(text, StringComparison.Ordinal));
+        Add(store, "ab");
+        Assert.False(proxy.IsArmed);
+        Assert.Equal("ab", Letters(store));
+    }
+
+    [SkippableFact]
+    public async Task Sessions_that_the_server_ends_at_any_moment_lose_nothing()
+    {
+        using PostgresLogStore store = Open();
+        var model = new LogModel();
+        var workload = new LogWorkload(store, model, seed: 1);
+        using var synced = new AutoResetEvent(false);
+        Task outages = Task.Run(() =>
+        {
+            for (int outage = 1; outage <= 10 && synced.WaitOne(Patience); outage++)
+            {
+                EndSessions();
+                synced.Reset();
+            }
+        });
+        while (!outages.IsCompleted)
+        {
+            workload.Run(syncs: 5);
+            model.Verify(store);
+            synced.Set();
+        }
+
+        await outages;
+    }
+
+    [SkippableFact]
+    public void After_the_reconnect_timeout_the_store_fails_for_good_and_a_restart_finds_what_was_synced()
+    {
+        Options.ReconnectTimeout = TimeSpan.FromMilliseconds(100);
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        Server.Crash();
+        try
+        {
+            Refuses("reconnect_timeout has passed", () => Add(store, "b"));
+        }
+        finally
+        {
+            Server.Start();
+        }
+
+        Refuses("earlier failure", store.Sync);
+        using PostgresLogStore again = Open();
+        Assert.Equal("a", Letters(again));
+    }
+
+    [SkippableFact]
+    public void A_store_stops_if_a_copy_of_its_node_had_the_schema_during_an_outage()
+    {
+        using PostgresLogStore store = Open();
+        EndSessions();
+        Open(Disk.Copy(2)).Dispose();
+        Refuses("written by another process", () => Add(store, "a"));
+        Assert.Equal(0L, InSchema("SELECT count(*) FROM entries"));
+    }
+
+    [SkippableFact]
+    public void A_server_that_returns_without_its_last_commit_is_refused_also_at_the_next_start()
+    {
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        EndSessions();
+        InSchema("DELETE FROM entries; DELETE FROM groups; UPDATE log SET transactions = transactions - 1");
+        Refuses("has lost commits", () => Add(store, "b"));
+        Refuses("has lost commits", () => Open(Disk.Copy(2))); // as if the process were killed before it closes the store
+    }
+
+    [SkippableFact]
+    public void A_server_without_fsync_is_refused()
+    {
+        using IDisposable setting = Set("fsync", "off");
+        Refuses("fsync = off", () => Open());
+    }
+
+    [SkippableTheory]
+    [InlineData("pg_cancel_backend")]
+    [InlineData("pg_terminate_backend")]
+    public async Task A_sync_waits_for_a_synchronous_standby_even_if_the_server_ends_the_wait(string end)
+    {
+        const string Waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+        using PostgresLogStore store = Open();
+        Task sync;
+        using (Set("synchronous_standby_names", "absent"))
+        {
+            Server.Execute("CHECKPOINT; CHECKPOINT"); // the checkpointer puts this setting into effect
+            sync = Task.Run(() => Add(store, "a"));
+            object first = WaitFor(Waiting);
+            Server.Execute($"SELECT {end}({first})");
+            WaitFor($"{Waiting} AND pid <> {first}");
+            Assert.False(sync.IsCompleted);
+        }
+
+        await sync;
+        Assert.Equal("a", Letters(store));
+    }
+
+    private object WaitFor(string query)
+    {
+        object? found = null;
+        Assert.True(SpinWait.SpinUntil(() => (found = Server.Execute(query)) is not null, Patience), query);
+        return found!;
+    }
+
+    private Undo Set(string name, string value)
+    {
+        Change($"SET {name} = '{value}'", "=");
+        return new Undo(() => Change($"RESET {name}", "<>"));
+
+        void Change(string change, string comparison)
+        {
+            Server.Execute($"ALTER SYSTEM {change}");
+            Server.Execute("SELECT pg_reload_conf()");
+            WaitFor($"SELECT 1 WHERE current_setting('{name}') {comparison} '{value}'");
+        }
+    }
+
+    private sealed class Undo(Action undo) : IDisposable
+    {
+        public void Dispose() => undo();
+    }
+}

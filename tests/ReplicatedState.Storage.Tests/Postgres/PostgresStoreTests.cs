@@ -1,0 +1,132 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.CrashSweep.Postgres;
+using ReplicatedState.Storage.PostgreSql;
+using ReplicatedState.Testing;
+using static ReplicatedState.Storage.Tests.Log.Operations;
+
+namespace ReplicatedState.Storage.Tests.Postgres;
+
+public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(server)
+{
+    public static TheoryData<string> Checks => [.. LogStoreConformance.Checks];
+
+    [SkippableTheory]
+    [MemberData(nameof(Checks))]
+    public void The_store_conforms(string check) => new LogStoreConformance(() => Open()).Run(check);
+
+    [SkippableTheory]
+    [InlineData("Node-1.eu, größe")]
+    [InlineData("a\"; DROP SCHEMA public; --'$1 @p")]
+    public void The_name_of_a_schema_stays_text_and_is_remembered(string name)
+    {
+        Options.Schema = name;
+        using (PostgresLogStore store = Open())
+            Add(store, "ab");
+        Assert.Equal(3L, Server.Execute($"SELECT count(*) FROM pg_tables WHERE schemaname = $name${name}$name$"));
+        Options.Schema = "";
+        using PostgresLogStore again = Open();
+        Assert.Equal("ab", Letters(again));
+    }
+
+    [SkippableFact]
+    public void A_name_that_PostgreSQL_would_cut_is_refused()
+    {
+        Options.Schema = new string('ä', 32);
+        Assert.Contains("63 bytes", Assert.Throws<InvalidConfigurationException>(() => Open()).Message, StringComparison.Ordinal);
+    }
+
+    [SkippableTheory]
+    [InlineData("postgres://shop:hunter2@db.invalid/shop", "is a URL")]
+    [InlineData("{0};Password=a;hunter2=b", "unknown keyword")]
+    [InlineData("{0};Port=hunter2", "invalid value")]
+    [InlineData("{0};Username=unknown;Password=hunter2", "password authentication failed")]
+    [InlineData("{0};Database=absent;Password=hunter2", "\"absent\" does not exist")]
+    public void A_wrong_connection_string_is_refused_with_its_cause_and_without_its_password(string text, string cause)
+    {
+        Options.ConnectionString = text.Replace("{0}", Server.ConnectionString, StringComparison.Ordinal);
+        Exception refusal = Assert.ThrowsAny<ConsensusException>(() => Open());
+        Assert.Contains(cause, refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", refusal.ToString(), StringComparison.Ordinal);
+        Assert.False(Disk.DirectoryExists("/data/raft"));
+    }
+
+    [SkippableFact]
+    public void A_role_needs_nothing_but_a_schema_of_its_own()
+    {
+        Server.Execute("CREATE ROLE shop LOGIN PASSWORD 'secret'");
+        Options.ConnectionString += ";Username=shop;Password=secret";
+        Refuses("permission denied", () => Open());
+        Server.Execute($"CREATE SCHEMA {Options.Schema} AUTHORIZATION shop");
+        using PostgresLogStore store = Open();
+        EndSessions();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+    }
+
+    [SkippableFact]
+    public void A_second_node_on_the_schema_is_refused_while_the_first_runs_and_afterwards()
+    {
+        using (PostgresLogStore first = Open())
+        {
+            Refuses("in use by another process", () => Open(new SimulatedDisk(2)));
+            Add(first, "a");
+        }
+
+        Refuses("the log of another data directory", () => Open(new SimulatedDisk(2)));
+    }
+
+    [SkippableTheory]
+    [InlineData("DROP TABLE log, groups, entries", "holds no log")]
+    [InlineData("UPDATE log SET format = 2", "another format")]
+    [InlineData("UPDATE log SET transactions = transactions - 1", "has lost commits")]
+    [InlineData("DELETE FROM entries WHERE index = 2", "lacks entries between 1 and 3")]
+    [InlineData("DELETE FROM entries WHERE index = 3", "end at 2 instead of 3")]
+    [InlineData("UPDATE entries SET term = 2 WHERE index = 3", "impossible term 2")]
+    [InlineData("UPDATE groups SET vote = 5", "checksum")]
+    [InlineData("DELETE FROM groups", "row is missing")]
+    public void A_changed_schema_is_refused(string change, string cause)
+    {
+        using (PostgresLogStore store = Open())
+            Add(store, "abc");
+        InSchema(change);
+        Refuses(cause, () => Open());
+    }
+
+    [SkippableTheory]
+    [InlineData("UPDATE entries SET payload = 'x' WHERE index = 2")]
+    [InlineData("DELETE FROM entries WHERE index = 2")]
+    public void A_read_names_a_changed_entry(string change)
+    {
+        using PostgresLogStore store = Open();
+        Add(store, "abc");
+        InSchema(change);
+        Assert.Contains("entry 2", Assert.Throws<LogReadException>(() => Letters(store)).Message, StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
+    public void A_read_joins_synced_and_unsynced_entries_within_its_limit()
+    {
+        using PostgresLogStore store = Open();
+        Add(store, "abcd");
+        store.Write(Group, Truncate(4, Entry(4, 1, "X"), Entry(5, 1, "Y")));
+        Assert.Equal("abcXY", Letters(store));
+        for (int bytes = 0; bytes < 200; bytes += 11)
+            Assert.Equal(Math.Clamp(bytes / 33, 1, 5), store.Read(Group, 1, new Entry[9], bytes));
+    }
+
+    [SkippableFact]
+    public void Compacted_rows_are_deleted_in_steps_and_also_after_a_restart()
+    {
+        using (PostgresLogStore store = Open())
+        {
+            Add(store, new string('x', 5000) + "yz");
+            store.SetSnapshot(Group, Snapshot(5000, 1));
+            store.Compact(Group, new LogPosition(5000, 1));
+        }
+
+        using PostgresLogStore again = Open();
+        Assert.Equal([true, true, false], [again.Maintain(), again.Maintain(), again.Maintain()]);
+        Assert.Equal(2L, InSchema("SELECT count(*) FROM entries"));
+        Assert.Equal("yz", Letters(again));
+    }
+}
