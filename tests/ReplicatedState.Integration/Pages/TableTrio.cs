@@ -9,7 +9,7 @@ using ReplicatedState.Runtime.Administration;
 namespace ReplicatedState.Integration.Pages;
 
 /// <summary>Three nodes with a table in this process, connected over the loopback network.</summary>
-internal sealed class TableTrio : IAsyncDisposable
+internal sealed class TableTrio(Action<WebApplicationBuilder>? configure = null) : IAsyncDisposable
 {
     private readonly WebApplication?[] _nodes = new WebApplication?[3];
     private readonly string _directory = Directory.CreateTempSubdirectory("table-trio-").FullName;
@@ -18,13 +18,13 @@ internal sealed class TableTrio : IAsyncDisposable
     public async Task StartAsync()
     {
         for (int node = 0; node < 3; node++)
-        {
-            _nodes[node] = Build(node);
-            await _nodes[node]!.StartAsync();
-        }
-
+            await StartAsync(node);
         await Eventually.HoldsAsync("a leader of the table", async () => await LeaderOrNoneAsync() >= 0, () => "");
     }
+
+    public Task StartAsync(int node) => (_nodes[node] = Build(node)).StartAsync();
+
+    public string DataOf(int node) => Path.Combine(_directory, NameOf(node));
 
     /// <summary>The client of a node's own process.</summary>
     public ITableClient InProcess(int node) => _nodes[node]!.Services.GetRequiredService<ITableClient>();
@@ -55,6 +55,13 @@ internal sealed class TableTrio : IAsyncDisposable
 
     public static ITableClient TableOf(ReplicatedStateClient client) => new TableClient(client.Machine("table"));
 
+    /// <summary>Returns when the node has closed its store and its data directory.</summary>
+    public async Task ShutDownAsync(int node)
+    {
+        await _nodes[node]!.StopAsync();
+        await StopAsync(node);
+    }
+
     public async Task StopAsync(int node)
     {
         await _nodes[node]!.DisposeAsync();
@@ -77,12 +84,13 @@ internal sealed class TableTrio : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Configuration["consensus:peers"] = string.Join(',', _ports.Select((port, i) => $"{NameOf(i)}=127.0.0.1:{port}"));
+        configure?.Invoke(builder);
         builder.AddReplicatedState(consensus =>
         {
             consensus.NodeId = NameOf(node);
             consensus.BindAddr = "127.0.0.1";
             consensus.HttpPort = Ports.Take();
-            consensus.Storage.Path = Path.Combine(_directory, NameOf(node));
+            consensus.Storage.Path = DataOf(node);
         }).AddStateMachine<Table>();
         WebApplication app = builder.Build();
         app.MapReplicatedState();
