@@ -77,9 +77,8 @@ internal sealed class DirectoryEncryption(
             _disk.DeleteDirectory(_copyPath);
     }
 
-    /// <summary>ZoneTree or the journal. Another store may need its files to find its database.</summary>
-    private bool IsEmbedded() =>
-        _disk.ListFiles(directory.LogPath).Any(static name => name == "FORMAT" || JournalSegment.TryParseName(name, out _));
+    /// <summary>Another store may need its files to find its database.</summary>
+    private bool IsEmbedded() => LogStoreType.Of(directory) is "zonetree" or "journal";
 
     private JournalLogStore OpenCopy() => JournalLogStore.Open(_disk, _copyPath, new JournalLogStoreOptions { ZeroFillBytes = 64 * 1024 });
 

@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.CrashSweep;
 using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
@@ -17,6 +18,20 @@ public sealed class EncryptedRecordTests
     [Theory]
     [MemberData(nameof(Checks))]
     public void The_encrypting_store_conforms(string check) => new LogStoreConformance(() => Open(_disk)).Run(check);
+
+    [Fact]
+    public void The_encrypting_store_passes_the_crash_sweep()
+    {
+        var output = new StringWriter();
+        var sweep = new DiskSweep(static disk =>
+        {
+            // In the order of a node's start.
+            KeyRing keys = KeysOn(disk);
+            keys.Renew();
+            return new EncryptedLogStore(DiskSweep.OpenJournal(disk), keys);
+        });
+        Assert.True(new Tally("encrypted", output).Run(sweep.Run, 1, 1000) == 0, output.ToString());
+    }
 
     [Theory]
     [InlineData("payload")]
@@ -120,7 +135,7 @@ public sealed class EncryptedRecordTests
 
     private static Entry Command(ulong index) => new(index, 1, EntryKind.Command, 0, Payload.Of(new byte[50]));
 
-    private static KeyRing KeysOn(SimulatedDisk disk)
+    private static KeyRing KeysOn(IDisk disk)
     {
         disk.CreateDirectory("/data");
         return KeyRing.Read(disk, "/data/keys", new RaftId(1), [Master], new SystemEntropy())
