@@ -20,6 +20,7 @@ public sealed partial class ZoneTreeLogStore
         _failure = failure;
         _prefixes = new Prefixes();
         _files = new DiskFileStreamProvider(disk, directory, failure, options);
+        _files.RewriteJournal();
         _tree = new ZoneTreeFactory<long, byte[]>(_files)
             .SetLogger(logger)
             .SetComparer(new Int64ComparerAscending())

@@ -14,6 +14,7 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
     private readonly StoreFailure _failure;
     private readonly byte[] _zeros;
     private readonly JournalSpare _spare;
+    private readonly SegmentFiles _segments;
 
     public DiskFileStreamProvider(IDisk disk, string root, StoreFailure failure, ZoneTreeLogStoreOptions options)
     {
@@ -22,16 +23,43 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
         _journal = Path.Combine(root, "seg", "shared");
         _failure = failure;
         _zeros = new byte[options.ZeroFillBytes];
+        _segments = new SegmentFiles(disk);
         _spare = new JournalSpare(disk, _journal, _zeros, options.BlockBytes);
     }
 
     /// <summary>Prepares the next file of the journal. Returns false if it was ready.</summary>
     public bool PrepareSpare() => Attempt(_spare.Prepare);
 
+    /// <summary>
+    /// Writes the files again that an earlier process appended to. After a failed sync, Linux still shows pages that the disk lacks,
+    /// and takes them for clean. No later sync would write them, so a power failure would leave a hole before synced records.
+    /// </summary>
+    public void RewriteJournal() => Attempt(() =>
+    {
+        IEnumerable<string> journal = _disk.DirectoryExists(_journal) ? GetFiles(_journal).Order(StringComparer.Ordinal) : [];
+        byte[] piece = new byte[64 * 1024];
+        foreach (string path in journal.Where(static path => Path.GetFileName(path).Contains(".wal", StringComparison.Ordinal))
+            .Append(Path.Combine(_root, "0.meta.wal"))
+            .Where(_disk.FileExists))
+        {
+            using IStorageFile file = _disk.Open(path, FileOpenMode.Existing);
+            for (long at = 0; at < file.Length; at += piece.Length)
+                file.Write(at, piece.AsSpan(0, file.Read(at, piece)));
+            file.SyncData();
+        }
+    });
+
     public IFileStream CreateFileStream(
         string path, FileMode mode, FileAccess access, FileShare share, int bufferSize = 4096, FileOptions options = FileOptions.None) =>
         Attempt<IFileStream>(() =>
         {
+            if (SegmentFiles.Includes(path))
+            {
+                if (access != FileAccess.Read)
+                    return new PlainFileStream(_segments.Create(path), _failure, writable: true, () => Attempt(() => _segments.Seal(path)));
+                _segments.Check(path);
+            }
+
             bool ofJournal = Path.GetDirectoryName(path) == _journal;
             bool isFile = ofJournal && path.EndsWith(".wal", StringComparison.Ordinal);
             bool isTail = ofJournal && path.EndsWith(".wal.tail", StringComparison.Ordinal);
@@ -42,7 +70,7 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
             IStorageFile file = Open(path, mode);
             try
             {
-                return isFile ? new JournalFileStream(file, _failure, _zeros)
+                return isFile ? new JournalFileStream(file, _failure, _zeros, isSynced: HasSyncedSuccessor(path))
                     : isTail ? new TailFileStream(file, _failure, ignoreRecords: HasSuccessor(path))
                     : new PlainFileStream(file, _failure, access != FileAccess.Read);
             }
@@ -72,7 +100,9 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
 
     public void DeleteFile(string path) => Attempt(() =>
     {
-        if (_disk.FileExists(path))
+        if (SegmentFiles.Includes(path))
+            _segments.Delete(path);
+        else if (_disk.FileExists(path))
             _disk.Delete(path);
     });
 
@@ -126,13 +156,18 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
     /// power failure may have damaged the tail. In that case, ZoneTree would treat the data after the file's seal as a torn end, ignore the
     /// seal, and delete the later files with all their synced records.
     /// </summary>
-    private bool HasSuccessor(string tail)
-    {
-        string name = Path.GetFileName(tail);
-        return long.TryParse(
-            name.AsSpan(0, name.IndexOf('.', StringComparison.Ordinal)), NumberStyles.None, CultureInfo.InvariantCulture, out long number)
-            && _disk.FileExists(Path.Combine(_journal, string.Create(CultureInfo.InvariantCulture, $"{number + 1:D20}.wal")));
-    }
+    private bool HasSuccessor(string tail) => SuccessorOf(tail) is not null;
+
+    /// <summary>Whether the tail of a later file records a sync. That sync has covered all of this file, so its end isn't torn.</summary>
+    private bool HasSyncedSuccessor(string path) => SuccessorOf(path) is { } next
+        && ((_disk.FileExists(next + ".tail") && JournalSpare.RecordsSync(ReadAllBytes(next + ".tail"))) || HasSyncedSuccessor(next));
+
+    private string? SuccessorOf(string path) =>
+        long.TryParse(Path.GetFileName(path).Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+        && Path.Combine(_journal, string.Create(CultureInfo.InvariantCulture, $"{number + 1:D20}.wal")) is var next
+        && _disk.FileExists(next)
+            ? next
+            : null;
 
     private static IReadOnlyList<string> Under(string directory, IReadOnlyList<string> names) =>
         [.. names.Select(name => Path.Combine(directory, name))];

@@ -25,17 +25,19 @@ internal sealed class JournalFileStream : DiskFileStream
     private readonly IStorageFile _file;
     private readonly StoreFailure _failure;
     private readonly byte[] _zeros;
+    private readonly bool _isSynced;
     private byte[] _gathered = new byte[64 * 1024];
     private int _gatheredCount;
     private long _dataEnd;
     private long _allocated;
 
-    public JournalFileStream(IStorageFile file, StoreFailure failure, byte[] zeros)
+    public JournalFileStream(IStorageFile file, StoreFailure failure, byte[] zeros, bool isSynced)
         : base(file.Path)
     {
         _file = file;
         _failure = failure;
         _zeros = zeros;
+        _isSynced = isSynced;
         _allocated = file.Length;
         _dataEnd = FindDataEnd(file);
     }
@@ -50,6 +52,9 @@ internal sealed class JournalFileStream : DiskFileStream
             return;
         if (value > _dataEnd)
             throw new NotSupportedException("A journal file can only be appended to.");
+        // ZoneTree would go on to delete the later files, with their synced records.
+        if (_isSynced)
+            throw new InvalidDataException($"{FilePath} at offset {value} of {_dataEnd}");
         try
         {
             _failure.ThrowIfFailed();

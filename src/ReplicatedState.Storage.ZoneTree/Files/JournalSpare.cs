@@ -24,6 +24,10 @@ internal sealed class JournalSpare(IDisk disk, string directory, byte[] zeros, i
     /// <summary>"ZWALTAIL", version 1, and a checksum.</summary>
     public static ReadOnlySpan<byte> TailDescriptor => [0x5A, 0x57, 0x41, 0x4C, 0x54, 0x41, 0x49, 0x4C, 1, 0, 0, 0, 0xED, 0x48, 0x60, 0xB9];
 
+    /// <summary>Whether ZoneTree has recorded a sync in a tail: a new one has zeros there.</summary>
+    public static bool RecordsSync(ReadOnlySpan<byte> tail) =>
+        tail.Length >= CheckpointBytes && tail[^CheckpointBytes..^TailDescriptor.Length].ContainsAnyExcept((byte)0);
+
     /// <summary>Creates the missing files. Returns false if none was missing.</summary>
     public bool Prepare()
     {

@@ -37,6 +37,10 @@ public sealed class ZoneTreeDamageTests
         string segment = _disk.ListFiles(Directory).First(name => name.EndsWith(".data.z", StringComparison.Ordinal));
         _disk.FlipBit($"{Directory}/{segment}", offset: 900, bit: 1);
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(_disk, Directory, Options));
+        Assert.Contains(segment, refusal.Message, StringComparison.Ordinal);
+
+        _disk.Delete($"{Directory}/{segment}.sum"); // as an earlier release leaves it
+        refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(_disk, Directory, Options));
         Assert.Contains("group 3", refusal.Message, StringComparison.Ordinal);
     }
 
