@@ -79,8 +79,8 @@ public sealed partial class NodeSimulation
         if (station.Trouble.IsDivergenceDetected && groups.Exists(g => g.SnapshotsInstalled > 0))
             return true;
         // When a process ends, its wrong state is lost unless a snapshot contains it. The next process executes the command again, and may
-        // reach the right state by itself.
-        return station.Slow.HasEndedSince
+        // reach the right state by itself. A lagging follower may also get the leader's snapshot before the verdict.
+        return (station.Slow.HasEndedSince || groups.Exists(g => g.SnapshotsInstalled > 0))
             && groups.Count > 0
             && groups.TrueForAll(g => g.Applied >= station.Slow.DivergedAt && _invariants.IsKnownCorrect(g));
     }
