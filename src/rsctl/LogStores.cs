@@ -25,7 +25,7 @@ internal static class LogStores
             throw new StorageFailedException($"The log of {directory.Path} was written by the store '{found}': leave --store out.");
         return (found ?? type) switch
         {
-            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath),
+            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),
             "postgres" => PostgresLogStore.Open(directory, ReadPostgresOptions()),
             _ => ZoneTreeLogStore.Open(directory.Disk, directory.LogPath),
         };

@@ -19,7 +19,7 @@ internal sealed class DiskSweep(Func<IDisk, ILogStore> open)
 
     /// <summary>Small enough that a round goes through many segments, and that some batches are written in pieces.</summary>
     public static JournalLogStore OpenJournal(IDisk disk) => JournalLogStore.Open(
-        disk, Directory, new JournalLogStoreOptions { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024, GatheredBytesMax = 1024 });
+        disk, Directory, new() { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024, GatheredBytesMax = 1024, RecordsNewestSegment = true });
 
     /// <summary>Small enough that a round rotates and merges. Without threads, so that a round can be repeated.</summary>
     public static ZoneTreeLogStore OpenZoneTree(IDisk disk) => ZoneTreeLogStore.Open(disk, Directory, new ZoneTreeLogStoreOptions

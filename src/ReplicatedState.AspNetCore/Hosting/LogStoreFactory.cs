@@ -28,7 +28,7 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFa
         return type switch
         {
             "memory" => new MemoryLogStore(),
-            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath),
+            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),
             "postgres" => openPostgres?.Invoke(directory, storage.Postgres, loggers) ?? throw new InvalidConfigurationException(
                 "storage.type is 'postgres': add the package ReplicatedState.Storage.PostgreSql to the application, "
                 + "and call builder.Services.AddPostgresLogStore()."),

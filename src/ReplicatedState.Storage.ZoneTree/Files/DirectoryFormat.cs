@@ -31,7 +31,8 @@ internal static class DirectoryFormat
             return;
         }
 
-        if (disk.ListFiles(directory).Any(name => name != MarkerName + ".new") || disk.ListDirectories(directory).Count > 0)
+        if (disk.ListFiles(directory).Any(name => name != MarkerName + ".new")
+            || disk.ListDirectories(directory).Any(static name => name != "lost+found"))
             throw Foreign(directory, $"it has no {MarkerName} file");
         disk.Replace(marker, Encoding.UTF8.GetBytes(Content));
     }

@@ -62,7 +62,7 @@ static Appender Open(string name, int batch, int payloadBytes, PostgresServer? s
     ILogStore? store = name switch
     {
         "zonetree" => ZoneTreeLogStore.Open(directory.Disk, directory.LogPath),
-        "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath),
+        "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),
         "postgres" => PostgresLogStore.Open(directory, new() { ConnectionString = server!.ConnectionString, Schema = $"batch_{batch}" }),
         _ => null,
     };

@@ -13,7 +13,8 @@ public sealed class JournalDamageTests
 {
     private const string Directory = "/data/raft";
     private static readonly GroupId Group = new(3);
-    private static readonly JournalLogStoreOptions Options = new() { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024 };
+    private static readonly JournalLogStoreOptions Options =
+        new() { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024, RecordsNewestSegment = true };
     private readonly SimulatedDisk _disk = new(21);
 
     [Fact]
@@ -90,6 +91,14 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
+    public void The_log_may_be_the_root_of_a_volume()
+    {
+        _disk.CreateDirectory($"{Directory}/lost+found");
+        using JournalLogStore store = Open();
+        Assert.Empty(store.Groups);
+    }
+
+    [Fact]
     public void A_missing_segment_is_refused()
     {
         Fill(200);
@@ -97,6 +106,20 @@ public sealed class JournalDamageTests
         _disk.Delete(FileNames()[1]);
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => Open());
         Assert.Contains("is missing", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_newest_segment_that_is_missing_or_empty_is_refused(bool isEmpty)
+    {
+        Fill(200);
+        Open().Dispose();
+        string newest = FileNames()[^1];
+        _disk.Delete(newest);
+        if (isEmpty)
+            _disk.Replace(newest, []);
+        Assert.Contains($"{newest} is missing", Assert.Throws<StorageFailedException>(() => Open()).Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -116,7 +139,7 @@ public sealed class JournalDamageTests
         Append(store, 1, 2);
         Assert.True(store.Maintain());
         disk.KillProcess();
-        disk.FlipBit($"{Directory}/{disk.ListFiles(Directory)[^1]}", end - 10, bit: 1);
+        disk.FlipBit($"{Directory}/{disk.ListFiles(Directory).Last(IsSegment)}", end - 10, bit: 1);
         Assert.Throws<StorageFailedException>(() => JournalLogStore.Open(disk, Directory, Options));
     }
 
@@ -214,7 +237,9 @@ public sealed class JournalDamageTests
         }
     }
 
-    private List<string> FileNames() => [.. _disk.ListFiles(Directory).Select(name => $"{Directory}/{name}")];
+    private List<string> FileNames() => [.. _disk.ListFiles(Directory).Where(IsSegment).Select(name => $"{Directory}/{name}")];
+
+    private static bool IsSegment(string name) => name.EndsWith(".journal", StringComparison.Ordinal);
 
     private long LengthOf(string path)
     {

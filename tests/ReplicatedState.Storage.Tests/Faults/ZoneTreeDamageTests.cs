@@ -54,6 +54,14 @@ public sealed class ZoneTreeDamageTests
     }
 
     [Fact]
+    public void The_log_may_be_the_root_of_a_volume()
+    {
+        _disk.CreateDirectory($"{Directory}/lost+found");
+        using var store = ZoneTreeLogStore.Open(_disk, Directory, Options);
+        Assert.Empty(store.Groups);
+    }
+
+    [Fact]
     public void A_different_journal_mode_is_refused()
     {
         const int modeOffset = 12;

@@ -18,10 +18,12 @@ internal sealed class JournalFiles
         _disk = disk;
         _directory = directory;
         disk.CreateDirectory(directory);
-        if (disk.ListDirectories(directory) is [{ } stray, ..])
+        if (disk.ListDirectories(directory).FirstOrDefault(static name => name != "lost+found") is { } stray)
             throw Foreign(stray);
         foreach (string name in disk.ListFiles(directory))
         {
+            if (name.StartsWith(NewestSegment.FileName, StringComparison.Ordinal))
+                continue;
             if (!JournalSegment.TryParseName(name, out ulong number))
                 throw Foreign(name);
             _starts.Add(
@@ -33,6 +35,8 @@ internal sealed class JournalFiles
         }
 
         FindChain();
+        if (NewestSegment.Read(disk, directory) is var newest && newest > Chain.LastOrDefault().Number)
+            throw Refusal(directory, $"{PathOf(newest)} is missing or its start is damaged, although the segment was synced");
     }
 
     /// <summary>The segments of the journal in their order, each with its start.</summary>
@@ -111,5 +115,5 @@ internal sealed class JournalFiles
 
     private StorageFailedException Foreign(string name) => new(
         $"The log directory {_directory} was not written by this store: it holds {name}. "
-        + "Give the node an empty data directory and let it join again as a new member, or start the version that wrote it.");
+        + "Move that away if it is no part of the log. Otherwise start the version that wrote it, or replace the member.");
 }

@@ -17,4 +17,10 @@ public sealed record JournalLogStoreOptions
 
     /// <summary>The bytes gathered in memory from which on they are written without waiting for the sync.</summary>
     public int GatheredBytesMax { get; init; } = 1024 * 1024;
+
+    /// <summary>
+    /// Whether a file names the newest segment, so that its loss is refused. <c>storage.type: journal</c> sets it. Default: false, because
+    /// releases without this option refuse a directory with that file.
+    /// </summary>
+    public bool RecordsNewestSegment { get; init; }
 }

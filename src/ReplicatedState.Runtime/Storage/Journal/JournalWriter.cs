@@ -10,6 +10,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     private byte[] _gathered = new byte[4096];
     private int _gatheredBytes;
     private long _filledTo;
+    private ulong _newestSynced;
     private uint _batch;
     private bool _isBatchOpen;
 
@@ -86,7 +87,12 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     }
 
     /// <summary>Makes everything that was written out durable. The lock isn't held, so readers continue.</summary>
-    public void SyncData() => Active.File.SyncData();
+    public void SyncData()
+    {
+        Active.File.SyncData();
+        if (options.RecordsNewestSegment && _newestSynced != Active.Number)
+            NewestSegment.Write(disk, directory, _newestSynced = Active.Number);
+    }
 
     /// <summary>Ends the batch, because the sync has returned.</summary>
     public void OnSynced()
