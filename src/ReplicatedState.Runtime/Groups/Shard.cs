@@ -1,4 +1,5 @@
 using System.Globalization;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -176,9 +177,8 @@ internal sealed class Shard : ISpinningActor
         }
         catch (Exception failure)
         {
-            _node.Fail(
-                $"A shard failed, so the node stops: {failure.Message} Report this with the log. A restart replays the durable entries.",
-                failure);
+            string advice = failure is LogReadException ? "Check the log's disk or database." : "Report this with the log.";
+            _node.Fail($"A shard failed, so the node stops: {failure.Message} {advice} A restart replays the durable entries.", failure);
             return true;
         }
     }

@@ -100,7 +100,7 @@ internal sealed class StorageWorker : ISpinningActor
             }
 
             if (waiting.IsEmpty)
-                return _maintaining && (_maintaining = _store.Maintain());
+                return _maintaining && (_maintaining = Maintain());
             while (!waiting.IsEmpty)
                 waiting = waiting[Execute(waiting[..Math.Min(_batchMax, waiting.Length)])..];
             _maintaining = true;
@@ -115,6 +115,15 @@ internal sealed class StorageWorker : ISpinningActor
                 failure);
             return false;
         }
+    }
+
+    /// <summary>Writes wait behind maintenance, so a stall in it shows in <see cref="WritingMs"/> too.</summary>
+    private bool Maintain()
+    {
+        Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
+        bool hasMore = _store.Maintain();
+        Volatile.Write(ref _writingSinceUs, Idle);
+        return hasMore;
     }
 
     /// <summary>

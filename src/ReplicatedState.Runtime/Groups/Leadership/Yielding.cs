@@ -6,8 +6,8 @@ using ReplicatedState.Runtime.Space;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Gives leadership up when this node can't serve the group: its disk is nearly full, its machine hangs, is halted or outdated, or it is
-/// drained. Takes it over from a leader whose release can't know that.
+/// Gives leadership up when this node can't serve the group: its disk stalls or is nearly full, its machine hangs, is halted or outdated,
+/// or it is drained. Takes it over from a leader whose release can't know that.
 /// </summary>
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
@@ -25,6 +25,8 @@ internal sealed class Yielding(
 
     private long _nextWhereHungMs = long.MaxValue;
     private bool _hungAsFollower;
+    private long _nextWhereStalledMs = long.MaxValue;
+    private ulong _durable;
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
     private long _nextWithoutVersionMs;
@@ -36,6 +38,7 @@ internal sealed class Yielding(
     {
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
+        YieldWhereStalled(nowMs);
         YieldWhereDrained(nowMs);
         YieldWhereHung(nowMs);
         YieldWithoutVersion(nowMs);
@@ -59,6 +62,19 @@ internal sealed class Yielding(
             return false;
         nextMs = nowMs + node.Options.Raft.ElectionTimeoutMaxMs;
         return true;
+    }
+
+    /// <summary>
+    /// A leader answers only what its own log has stored. A commit beyond that shows that a majority can store without it. If all disks
+    /// stall, it keeps leading: nobody could store a vote, and reads go on.
+    /// </summary>
+    private void YieldWhereStalled(long nowMs)
+    {
+        CoreStatus status = core.Status;
+        bool stalls = status.Durable.Index == _durable && status.HardState.Commit > _durable;
+        _durable = status.Durable.Index;
+        if (IsDue(stalls, ref _nextWhereStalledMs, nowMs))
+            succession.TransferToFit(mustTakeEntries: true, nowMs);
     }
 
     /// <summary>A command may hang on every replica. A node that hung before it led keeps leading, or leadership would circle.</summary>
