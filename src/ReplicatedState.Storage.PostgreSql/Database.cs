@@ -26,8 +26,8 @@ internal sealed class Database : IDisposable
         settings.Pooling = settings.Multiplexing = settings.Enlist = false;
         settings.Timeout = settings.CommandTimeout = (int)Math.Ceiling(options.CommandTimeout.TotalSeconds);
         settings.CancellationTimeout = -1; // a timeout breaks the connection at once
-        if (settings.Host!.Contains(',', StringComparison.Ordinal))
-            settings.TargetSessionAttributes = "primary";
+        // Npgsql refuses anything but "any" for a single host. The store itself waits while that host is a standby.
+        settings.TargetSessionAttributes = settings.Host!.Contains(',', StringComparison.Ordinal) ? "primary" : "any";
         Schema = schema;
         ReconnectTimeout = options.ReconnectTimeout;
         Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";

@@ -9,7 +9,8 @@ namespace ReplicatedState.Storage.PostgreSql;
 /// <remarks>
 /// The table <c>log</c> has one row, which every transaction updates: the process that writes, and the number of transactions. After a
 /// reconnect, the row tells whether the last transaction committed, whether the server has lost commits, and whether another process
-/// wrote while the lock was free.
+/// wrote while the lock was free. Its column <c>linked</c> is the count in the <see cref="SchemaLink"/> of the last writer of
+/// entries, which shows an older copy of the data directory.
 /// </remarks>
 internal sealed class SchemaWriter : IDisposable
 {
@@ -91,7 +92,8 @@ internal sealed class SchemaWriter : IDisposable
     {
         SchemaLink link = _link! with { Transactions = _transactions, Schema = _database.Schema };
         if (link != _link)
-            (_link = link).Write(_directory);
+            link.Write(_directory);
+        _link = link;
     }
 
     private void Prepare(NpgsqlConnection connection)
@@ -111,16 +113,27 @@ internal sealed class SchemaWriter : IDisposable
         (long writerId, long transactions) = Check(connection);
         if (_isOpen && (writerId != _writerId || transactions > _transactions + 1))
             throw TakenOver();
+        // After a forced recovery, the old identity with the new log would lead beside the old cluster.
+        if (connection.Holds("linked > $1 FROM log", _link!.Transactions))
+        {
+            throw Refusal(
+                $"is newer than the data directory {_directory.Path}, which is an older copy. Use the directory that wrote last, "
+                + $"or restore the schema of the same moment. {Database.WayOut}");
+        }
+
         Volatile.Write(ref _transactions, transactions);
     }
 
     private void Create(NpgsqlConnection connection)
     {
+        // The search path hides a schema that the role may not use.
+        if (connection.Holds("count(*) > 0 FROM pg_namespace WHERE nspname = $1 AND current_schema() IS NULL", _database.Schema))
+            throw Refusal("can't be used: permission denied. Connect with the role that owns it.");
         if (_transactions > 0)
         {
             throw Refusal(
                 $"holds no log, but the data directory {_directory.Path} had one in the schema {Sql.Quote(_link!.Schema)}. "
-                + $"Check storage.postgres_options and the role's rights. {Database.WayOut}");
+                + $"Check storage.postgres_options. {Database.WayOut}");
         }
 
         connection.Execute("BEGIN");
@@ -128,12 +141,13 @@ internal sealed class SchemaWriter : IDisposable
         if (connection.Holds("current_schema() IS NULL"))
             connection.Execute($"CREATE SCHEMA {Sql.Quote(_database.Schema)}");
         connection.Execute(
-            "CREATE TABLE log (format int PRIMARY KEY, log_id bigint NOT NULL, writer_id bigint NOT NULL, transactions bigint NOT NULL)");
+            "CREATE TABLE log (format int PRIMARY KEY, log_id bigint NOT NULL, writer_id bigint NOT NULL, transactions bigint NOT NULL, "
+            + "linked bigint NOT NULL)");
         connection.Execute(GroupTable.Definition);
         connection.Execute(EntryTable.Definition);
         // The file comes first: a schema without it would look like that of another node.
         (_link = new SchemaLink(_writerId, 0, _database.Schema)).Write(_directory);
-        connection.Execute("INSERT INTO log VALUES ($1, $2, $2, 0)", Format, _writerId);
+        connection.Execute("INSERT INTO log VALUES ($1, $2, $2, 0, 0)", Format, _writerId);
         connection.Execute("COMMIT");
     }
 
@@ -142,7 +156,10 @@ internal sealed class SchemaWriter : IDisposable
         using var batch = new NpgsqlBatch(connection);
         batch.Add("BEGIN ISOLATION LEVEL READ COMMITTED");
         NpgsqlBatchCommand count = batch.Add(
-            "UPDATE log SET transactions = transactions + 1 WHERE writer_id = $1 AND transactions = $2", _writerId, _transactions);
+            "UPDATE log SET transactions = transactions + 1, linked = greatest(linked, $3) WHERE writer_id = $1 AND transactions = $2",
+            _writerId,
+            _transactions,
+            groups.Count > 0 ? _link!.Transactions : 0);
         foreach (PostgresGroup group in groups)
         {
             GroupTable.Save(batch, group);

@@ -64,7 +64,8 @@ internal sealed partial class Session(Database database, Action<NpgsqlConnection
     /// </summary>
     private bool MayPass(Exception error) => _connection is { State: ConnectionState.Closed or ConnectionState.Broken } || error switch
     {
-        PostgresException answer => answer.IsTransient || answer.SqlState == PostgresErrorCodes.QueryCanceled,
+        PostgresException answer => answer.IsTransient
+            || answer.SqlState is PostgresErrorCodes.QueryCanceled or PostgresErrorCodes.ReadOnlySqlTransaction,
         _ => error is NpgsqlException or SocketException or TimeoutException,
     };
 
@@ -73,6 +74,8 @@ internal sealed partial class Session(Database database, Action<NpgsqlConnection
         _connection = database.Connect();
         // Statements name their tables without the schema.
         _connection.Execute("SELECT set_config('search_path', $1, false)", Sql.Quote(database.Schema));
+        // An idle node must keep its lock. Servers before version 14 lack the setting.
+        _connection.Execute("SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'");
         prepare(_connection);
         return _connection;
     }

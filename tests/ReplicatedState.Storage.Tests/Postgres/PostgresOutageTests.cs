@@ -110,6 +110,14 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
     }
 
     [SkippableFact]
+    public void A_read_only_server_is_waited_for()
+    {
+        Options.ReconnectTimeout = TimeSpan.FromMilliseconds(100);
+        Options.ConnectionString += ";Options=-c default_transaction_read_only=on";
+        Refuses("reconnect_timeout has passed: 25006", () => Open());
+    }
+
+    [SkippableFact]
     public void A_server_without_fsync_is_refused()
     {
         using IDisposable setting = Set("fsync", "off");

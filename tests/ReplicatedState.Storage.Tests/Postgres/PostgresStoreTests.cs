@@ -64,6 +64,47 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
     }
 
     [SkippableFact]
+    public void A_role_without_rights_is_not_told_that_the_log_is_lost()
+    {
+        Open().Dispose();
+        Server.Execute("CREATE ROLE guest LOGIN PASSWORD 'secret'");
+        Options.ConnectionString += ";Username=guest;Password=secret";
+        Refuses("permission denied", () => Open());
+    }
+
+    [SkippableFact]
+    public void A_single_host_may_be_asked_for_as_the_primary()
+    {
+        Options.ConnectionString += ";Target Session Attributes=primary";
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+    }
+
+    [SkippableFact]
+    public void An_idle_store_keeps_its_lock_on_a_server_that_ends_idle_sessions()
+    {
+        // The second store waits for the lock for several seconds.
+        Options.ConnectionString += ";Options=-c idle_session_timeout=1000";
+        using PostgresLogStore first = Open();
+        Refuses("in use by another process", () => Open(new SimulatedDisk(2)));
+    }
+
+    [SkippableFact]
+    public void A_copy_of_the_data_directory_is_refused_once_the_original_has_changed_the_log()
+    {
+        Open().Dispose();
+        SimulatedDisk copy = Disk.Copy(2);
+        Open().Dispose();
+        Open().Dispose();
+        Open(copy).Dispose();
+        using (PostgresLogStore store = Open())
+            Add(store, "a");
+
+        Refuses("an older copy", () => Open(copy));
+    }
+
+    [SkippableFact]
     public void A_second_node_on_the_schema_is_refused_while_the_first_runs_and_afterwards()
     {
         using (PostgresLogStore first = Open())
