@@ -31,7 +31,7 @@ internal sealed partial class BackupSchedule(
     private long _retryAtMs;
 
     /// <summary>The age of the cluster's newest backup; null if none is known. Any thread.</summary>
-    public long? AgeMs => clock.WallMs - _newest?.SavedAtMs;
+    public long? AgeMs => _newest is { } newest ? clock.WallMs - newest.SavedAtMs : null;
 
     /// <summary>Whether the last attempt failed, and no backup has appeared since. Any thread.</summary>
     public bool IsFailing => _isFailing;

@@ -13,7 +13,9 @@ internal sealed class BackupCatalog(IBackupTarget target)
                 found.Add(await ReadAsync(name, checksAll: false, cancellationToken).ConfigureAwait(false));
         }
 
-        return [.. found.OrderBy(static backup => backup.Summary?.SavedAtMs).ThenBy(static backup => backup.Name, StringComparer.Ordinal)];
+        return [.. found
+            .OrderBy(static backup => (backup.Summary?.AsOfMs, backup.Summary?.SavedAtMs))
+            .ThenBy(static backup => backup.Name, StringComparer.Ordinal)];
     }
 
     public async Task<ListedBackup> ReadAsync(string name, bool checksAll, CancellationToken cancellationToken)
@@ -32,6 +34,7 @@ internal sealed class BackupCatalog(IBackupTarget target)
     /// <summary>
     /// The backups from before a time, except for the newest <paramref name="keep"/> of each cluster. Those are read in full, so that a
     /// damaged backup never displaces a good one. A file without a readable summary never expires: it may be of a later release.
+    /// Nor does one with later entries than those that stay.
     /// </summary>
     public async Task<IReadOnlyList<ListedBackup>> FindExpiredAsync(
         IEnumerable<ListedBackup> backups, long beforeMs, int keep, CancellationToken cancellationToken)
@@ -42,9 +45,14 @@ internal sealed class BackupCatalog(IBackupTarget target)
             if (!cluster.Any(IsOld))
                 continue;
             var left = new Stack<ListedBackup>(cluster);
-            for (int intact = 0; intact < keep && left.TryPop(out ListedBackup? newest);)
-                intact += (await ReadAsync(newest.Name, checksAll: true, cancellationToken).ConfigureAwait(false)).Problem is null ? 1 : 0;
-            expired.AddRange(left.Where(IsOld).Reverse());
+            var kept = new List<BackupSummary>();
+            while (kept.Count < keep && left.TryPop(out ListedBackup? newest))
+            {
+                if (await ReadAsync(newest.Name, checksAll: true, cancellationToken).ConfigureAwait(false) is { Summary: { } intact })
+                    kept.Add(intact);
+            }
+
+            expired.AddRange(left.Where(backup => IsOld(backup) && !kept.All(backup.Summary!.IsAheadOf)).Reverse());
         }
 
         return expired;

@@ -66,10 +66,12 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
     {
         SystemState records = NewRecords(backup, identity, ends);
         Configuration alone = Configuration.Of([identity.RaftId]) with { Revision = records.MembershipIndex };
+        // The store opens first, so that a mistake in its settings leaves the directory empty.
+        using ILogStore plain = openLogStore(directory);
         disk.CreateDirectory(directory.SnapshotPath);
         var protection = DataProtection.Create(directory, identity.RaftId, backup.Key, entropy);
         var snapshots = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
-        using ILogStore store = protection.Over(openLogStore(directory));
+        using ILogStore store = protection.Over(plain);
         foreach (SavedGroup group in backup.Groups)
         {
             SnapshotHeader saved = group.Snapshot.Header;

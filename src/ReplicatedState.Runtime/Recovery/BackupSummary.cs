@@ -29,6 +29,12 @@ internal sealed record BackupSummary(
     /// <summary>The last moment that can be restored: no log lacks a command that was acknowledged before.</summary>
     internal long UntilMs => Math.Max(IsStale ? 0 : SavedAtMs, Groups.Select(static group => group.LastMs).DefaultIfEmpty().Min());
 
+    /// <summary>The moment whose state it has. A stale backup is only as new as its last entry.</summary>
+    internal long AsOfMs => IsStale ? Groups.Select(static group => group.LastMs).DefaultIfEmpty().Max() : SavedAtMs;
+
+    /// <summary>False if the machines were saved at different moments, and no log bridges them.</summary>
+    internal bool HasMoments => FromMs <= UntilMs;
+
     /// <summary>Reads the summary, and optionally checks every byte for damage.</summary>
     /// <exception cref="InvalidSnapshotException">It is no backup, is damaged, or is of a later release.</exception>
     public static BackupSummary Read(Stream stream, string path, bool checksAll)
@@ -64,6 +70,10 @@ internal sealed record BackupSummary(
             ? group with { FirstIndex = before.FirstIndex, FirstMs = before.FirstMs }
             : group)],
     };
+
+    /// <summary>Whether a machine's log goes further than in another backup of the cluster. No clock can mislead this.</summary>
+    public bool IsAheadOf(BackupSummary other) =>
+        Groups.Any(group => other.Groups.Any(same => same.Group == group.Group && same.LastIndex < group.LastIndex));
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupSummary);
 }

@@ -12,13 +12,15 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     /// <exception cref="InvalidConfigurationException">It isn't clear which machine the index is of.</exception>
     public string? WhyOutside(BackupSummary backup)
     {
+        if (TimeMs is not null && !backup.HasMoments)
+            return "restores only as a whole";
         if (TimeMs < backup.FromMs || TimeMs > backup.UntilMs)
             return $"has the moments from {(backup.FromMs == 0 ? "the beginning" : BackupSummary.TimeOf(backup.FromMs))} "
                 + $"to {BackupSummary.TimeOf(backup.UntilMs)}";
         if (Index is null)
             return null;
         if (RangeIn(backup) is not { } range)
-            return $"has no machine '{Group}'";
+            return $"has no machine '{Group}', but {string.Join(", ", backup.Groups.Select(static group => group.Name))}";
         return Index < range.FirstIndex || Index > range.LastIndex
             ? $"has the indexes {range.FirstIndex} to {range.LastIndex} of '{range.Name}'"
             : null;
@@ -45,12 +47,18 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
 
     /// <summary>Chooses among readable backups, the oldest first. The result has two if the point lies between their snapshots.</summary>
     /// <exception cref="InvalidSnapshotException">None has the point, or those of several clusters have.</exception>
-    public ListedBackup[] Choose(IReadOnlyList<ListedBackup> all)
+    /// <remarks>Where several have the point, those that <paramref name="canOpen"/> accepts come first.</remarks>
+    public ListedBackup[] Choose(IReadOnlyList<ListedBackup> all, Func<ListedBackup, bool>? canOpen = null)
     {
         ListedBackup[][] found =
             [.. all.GroupBy(static backup => backup.Summary!.Cluster, (_, own) => ChooseInCluster([.. own])).OfType<ListedBackup[]>()];
         if (found is [var only])
-            return only;
+        {
+            if (canOpen is null || only.All(canOpen) || (TimeMs is null && Index is null))
+                return only;
+            return ChooseInCluster([.. all.Where(backup => backup.Summary!.Cluster == only[0].Summary!.Cluster).Where(canOpen)]) ?? only;
+        }
+
         // After a loss of all disks, the newest backup may be that of nodes that have formed an empty cluster.
         if (found.Length > 1)
             throw new InvalidSnapshotException(
@@ -68,7 +76,12 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     private ListedBackup[]? ChooseInCluster(ListedBackup[] backups)
     {
         if (TimeMs is null && Index is null)
-            return [backups[^1]];
+        {
+            return backups.LastOrDefault(other => other.Summary!.IsAheadOf(backups[^1].Summary!)) is { } ahead
+                ? throw new InvalidSnapshotException($"{ahead.Name} has entries that the newer {backups[^1].Name} lacks. Name one file.")
+                : [backups[^1]];
+        }
+
         for (int i = 0; i < backups.Length; i++)
         {
             BackupSummary backup = backups[i].Summary!;

@@ -12,23 +12,26 @@ public static class BackupReplay
     /// <param name="encryptionKey">Its key, as in <c>security.encryption_key</c>; null if it isn't encrypted.</param>
     /// <returns>How many commands were replayed. A batch counts as one.</returns>
     /// <exception cref="ReplayDifferenceException">This build differs. The message names the command and its arguments.</exception>
-    /// <exception cref="InvalidSnapshotException">The file is damaged, or has no log of this machine.</exception>
+    /// <exception cref="InvalidSnapshotException">The file is damaged, or has no command of this machine after its snapshot.</exception>
     /// <exception cref="StorageFailedException">The key is missing or wrong.</exception>
     public static long Verify<TMachine>(string path, string? encryptionKey = null)
         where TMachine : class, IReplicatedStateMachine<TMachine>
     {
+        if (Directory.Exists(path))
+            throw new InvalidSnapshotException($"{path} is a folder. Name one backup in it.");
         using var stream = new FileStream(path, FileMode.Open, FileAccess.Read);
         BackupFile backup = BackupFile.Read(stream, path, encryptionKey is null ? [] : [EncryptionKey.Read(encryptionKey)]);
         ILookup<string, SavedGroup> machines = backup.Groups.Skip(1).ToLookup(static saved => saved.Snapshot.Header.MachineName);
         if (!machines.Contains(TMachine.Manifest.Name))
             throw new InvalidSnapshotException(
                 $"The backup {path} has no machine '{TMachine.Manifest.Name}', only: {string.Join(", ", machines.Select(m => m.Key))}.");
-        return machines[TMachine.Manifest.Name].Sum(saved =>
+        long commands = machines[TMachine.Manifest.Name].Sum(saved =>
         {
             var replay = new LogReplay(backup.Cluster.Groups[saved.Name], saved, StateMachineDefinition.Of<TMachine>());
             return replay.Run() is { } difference
                 ? throw new ReplayDifferenceException(difference, replay.Index, replay.Thrown)
                 : replay.Commands;
         });
+        return commands > 0 ? commands : throw LogReplay.NothingReplayed();
     }
 }

@@ -18,6 +18,10 @@ internal sealed class LogReplay(ClusterGroup group, SavedGroup saved, StateMachi
     /// <summary>What the build threw at the difference; null if nothing.</summary>
     public Exception? Thrown { get; private set; }
 
+    /// <summary>A replay without a command would pass with any build.</summary>
+    public static InvalidSnapshotException NothingReplayed() =>
+        new("The backup has no command after its snapshot, so the build wasn't tried. Use a backup that was taken after some commands.");
+
     /// <summary>Describes the first difference; null if there is none.</summary>
     /// <exception cref="InvalidSnapshotException">The backup has no log.</exception>
     public string? Run()

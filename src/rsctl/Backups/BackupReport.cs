@@ -18,7 +18,7 @@ internal static class BackupReport
         using Progress progress = ProgressOf("Checking", stream, stream.Length);
         BackupFile backup = BackupFile.Read(stream, path, call.Keys);
         if (backup.Key is null && call.Keys.Length > 0)
-            Printer.Tell($"The backup {path} isn't encrypted, so the key doesn't prove who wrote it.");
+            Printer.Tell($"The backup {path} isn't encrypted: anyone can read it, and the key doesn't prove who wrote it.");
         return backup;
     }
 
@@ -46,8 +46,8 @@ internal static class BackupReport
         ["node_id"] = backup.Node,
         ["saved_at"] = TimeOf(backup.SavedAtMs),
         ["key_id"] = backup.KeyId,
-        ["restores_from"] = backup.FromMs == 0 ? null : BackupSummary.TimeOf(backup.FromMs),
-        ["restores_until"] = BackupSummary.TimeOf(backup.UntilMs),
+        ["restores_from"] = backup.FromMs == 0 || !backup.HasMoments ? null : BackupSummary.TimeOf(backup.FromMs),
+        ["restores_until"] = backup.HasMoments ? BackupSummary.TimeOf(backup.UntilMs) : null,
         ["groups"] = new JsonArray([.. backup.Groups.Select(static group =>
             new JsonObject { ["name"] = group.Name, ["index"] = group.FirstIndex, ["last_index"] = group.LastIndex })]),
     };

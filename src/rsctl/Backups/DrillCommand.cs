@@ -17,7 +17,7 @@ internal static class DrillCommand
     {
         var build = new MachineBuild(call);
         long began = TimeProvider.System.GetTimestamp();
-        using OpenedBackup opened = OpenedBackup.Choose(call, call.Get(OpenedBackup.Argument));
+        using OpenedBackup opened = OpenedBackup.Choose(call, call.Get(OpenedBackup.Argument), new RestorePoint());
         BackupFile backup = opened.File;
         if (backup.Header.Logs.Count == 0)
             throw new ToolException(ExitCode.Failed, "The backup has no state hash to compare. Take one with 'rsctl backup create'.");
@@ -54,7 +54,7 @@ internal static class DrillCommand
             });
         return hasPassed
             ? ExitCode.Done
-            : throw new ToolException(ExitCode.Failed, "The drill failed: this build reaches another state. 'rsctl replay' shows where.");
+            : throw new ToolException(ExitCode.Failed, "The drill failed: this build reaches another state. Try 'rsctl replay'.");
 
         double Seconds() => Math.Round(TimeProvider.System.GetElapsedTime(began).TotalSeconds, 2);
     }

@@ -24,13 +24,15 @@ internal sealed record OpenedBackup(FileStream Stream, BackupFile File) : IDispo
         if (all[0].Problem is { } problem)
             throw new ToolException(ExitCode.Failed, $"{problem} Move it out of {path}, or name a file.");
         OpenedBackup? opened = null;
-        foreach (ListedBackup chosen in point?.Choose(all) ?? [all[^1]])
+        foreach (ListedBackup chosen in point?.Choose(all, HasKey) ?? [all[^1]])
         {
             Printer.Tell($"Using {chosen.Name}.");
             opened = Open(call, Path.Combine(path, chosen.Name), opened);
         }
 
         return opened!;
+
+        bool HasKey(ListedBackup backup) => backup.Summary!.KeyId is not { } id || call.Keys.Any(key => key.ToString() == id);
     }
 
     public static IReadOnlyList<ListedBackup> ListFolder(string folder) => Directory.Exists(folder)

@@ -24,10 +24,12 @@ internal static class ReplayCommand
         SavedGroup[] groups = [.. backup.File.Groups.Skip(1).Where(group => call.Get(Group) is not { } name || group.Name == name)];
         if (groups.Length == 0)
             throw new ToolException(ExitCode.Failed, $"--group must be one of: {string.Join(", ", backup.File.Cluster.Groups.Keys)}.");
-        return groups.Max(group => Replay(call, backup.File, group, build.Find(group.Snapshot.Header.MachineName)));
+        long?[] commands = [.. groups.Select(group => Replay(call, backup.File, group, build.Find(group.Snapshot.Header.MachineName)))];
+        return commands.Contains(null) ? ExitCode.Failed : commands.Sum() > 0 ? ExitCode.Done : throw LogReplay.NothingReplayed();
     }
 
-    private static int Replay(Invocation call, BackupFile backup, SavedGroup group, StateMachineDefinition machine)
+    /// <summary>Returns the number of commands; null if this build differs.</summary>
+    private static long? Replay(Invocation call, BackupFile backup, SavedGroup group, StateMachineDefinition machine)
     {
         var replay = new LogReplay(backup.Cluster.Groups[group.Name], group, machine);
         ulong last = backup.Summary.Groups.First(range => range.Name == group.Name).LastIndex;
@@ -48,6 +50,6 @@ internal static class ReplayCommand
             },
             to => Array.ForEach(text.Split('\n'), line => to.WriteLine(Printer.Plain(line))),
             inSeries: true);
-        return difference is null ? ExitCode.Done : ExitCode.Failed;
+        return difference is null ? replay.Commands : null;
     }
 }

@@ -62,6 +62,8 @@ internal static class RestoreBackup
     private static long MomentOf(string text)
     {
         string iso = text.Trim().ToUpperInvariant().Replace("UTC", "Z", StringComparison.Ordinal);
+        if (iso is [_, _, _, _, _, _, _, _, 'T', _, _, _, _, _, _, ..] && !iso[..8].Contains('-')) // as in the names of backups
+            iso = $"{iso[..4]}-{iso[4..6]}-{iso[6..11]}:{iso[11..13]}:{iso[13..]}";
         if (iso is not [_, _, _, _, '-', ..]
             || !DateTime.TryParse(iso, CultureInfo.InvariantCulture, DateTimeStyles.AdjustToUniversal, out DateTime time))
             throw new ToolException(ExitCode.Usage, $"--to-time: '{text}' is no time: write 2026-03-01T14:30:00Z.");

@@ -11,7 +11,7 @@ internal static class SaveBackup
 {
     private static readonly Argument<FileInfo> Target = new("file") { Description = "The backup. It replaces a file of that name." };
 
-    private static readonly Argument<string> Place = new("path") { Description = "A folder; or a file, if the name has an extension." };
+    private static readonly Argument<string> Place = new("path") { Description = "A folder; or a new file, if the name has an extension." };
     private static readonly Option<bool> AllowStale =
         new("--allow-stale") { Description = "Save what the node has applied, which needs no quorum and may lack recent writes." };
 
@@ -27,6 +27,8 @@ internal static class SaveBackup
     {
         bool isFolder = withLog
             && (Directory.Exists(path) || !(Path.Exists(path) || Path.HasExtension(path) || Path.GetFileName(path) == "-"));
+        if (withLog && !isFolder && Path.Exists(path))
+            throw new ToolException(ExitCode.Failed, $"{path} exists. Name a folder or a new file.");
         _ = call.Keys; // a mistake in them is named before the download
         using PendingFile file = isFolder ? new FolderBackupTarget(path).Begin($"new{BackupSummary.Extension}") : new PendingFile(path);
         JsonObject backup = await DownloadAsync(call, file.Stream, withLog);

@@ -50,6 +50,7 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         await RunAsync("backup", "create", Folder).SucceedsAsync();
         ulong index = await AddAsync(20);
         string newest = (string)(await RunAsync("backup", "create", Folder, "-o", "json").JsonAsync())["file"]!;
+        await RunAsync("backup", "create", newest).FailsAsync(1, "exists");
 
         string same = await RunAsync(["replay", "--backup", Folder, .. ThisBuild, "--class", "SecondMeter"]).SucceedsAsync();
         Assert.Contains("Commands replayed: 2.", same);
@@ -63,6 +64,7 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         string[] restore = ["backup", "restore", Folder, "--data", Path.Combine(_directory, "restored"), "-o", "json", "--to-time"];
         await RunAsync([.. restore, "2026-03-01 14:30"]).FailsAsync(2, "has no time zone");
         await RunAsync([.. restore, "2126-03-01 14:30 utc"]).FailsAsync(1, $"{Path.GetFileName(newest)} has the moments from");
+        await RunAsync([.. restore, "21260301T143005.120Z"]).FailsAsync(1, "restore 2126-03-01T14:30:05.120Z");
         Assert.Equal([$"{index - 1}"], (await RunAsync([.. restore, $"{before:O}"]).JsonAsync())["groups"].Each("index"));
 
         await RunAsync("backup", "prune", Folder, "--keep", "1").FailsAsync(4, "Nothing was deleted");

@@ -36,6 +36,30 @@ public sealed class BackupCatalogTests : IDisposable
     }
 
     [Fact]
+    public async Task A_later_backup_of_a_lagging_node_does_not_displace_one_with_more_entries()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: TicketCalls.Machines<Tickets>());
+        cluster.Issue("a");
+        cluster.RunFor(100);
+        TestNode lagging = cluster.Nodes.First(node => !node.Leads());
+        cluster.Network.Isolate(lagging.Address, cluster.Nodes.Where(node => node != lagging).Select(node => node.Address));
+        cluster.RunFor(3000);
+        cluster.Issue("b");
+        await File.WriteAllBytesAsync(PathOf("whole"), cluster.OpenBackup(cluster.Leader).ToBytes());
+        cluster.RunFor(100);
+        await File.WriteAllBytesAsync(PathOf("stale"), cluster.OpenBackup(lagging, allowStale: true).ToBytes());
+        var catalog = new BackupCatalog(new FolderBackupTarget(_folder));
+        IReadOnlyList<ListedBackup> all = await catalog.ListAsync(default);
+
+        Assert.Equal("whole.rsbackup", Assert.Single(new RestorePoint().Choose(all)).Name);
+        Assert.Equal("stale.rsbackup", Assert.Single(await catalog.FindExpiredAsync(all, long.MaxValue, keep: 1, default)).Name);
+
+        ListedBackup[] byWrongClocks = [all[1], all[0]];
+        Assert.Contains("lacks", Assert.Throws<InvalidSnapshotException>(() => new RestorePoint().Choose(byWrongClocks)).Message);
+        Assert.Empty(await catalog.FindExpiredAsync(byWrongClocks, long.MaxValue, keep: 1, default));
+    }
+
+    [Fact]
     public async Task A_failed_write_leaves_nothing_and_what_a_crash_left_is_removed_when_it_is_old()
     {
         await File.WriteAllTextAsync(PathOf("crashed") + ".1.part", "");

@@ -16,7 +16,17 @@ public sealed class BackupReplayTests : IDisposable
     {
         Record("b");
         Assert.Equal(3, BackupReplay.Verify<NextTickets>(_file));
+        Assert.Contains("is a folder", Assert.Throws<InvalidSnapshotException>(() => BackupReplay.Verify<Tally>(".")).Message);
         Assert.Contains("only: tickets", Assert.Throws<InvalidSnapshotException>(() => BackupReplay.Verify<Tally>(_file)).Message);
+    }
+
+    [Fact]
+    public void A_backup_without_a_command_passes_no_build()
+    {
+        _cluster.Issue("a");
+        _cluster.Snapshot(_cluster.Leader);
+        File.WriteAllBytes(_file, _cluster.OpenBackup(_cluster.Leader).ToBytes());
+        Assert.Contains("wasn't tried", Assert.Throws<InvalidSnapshotException>(() => BackupReplay.Verify<Tickets>(_file)).Message);
     }
 
     [Theory]

@@ -32,14 +32,14 @@ internal static class BackupSteps
     public static ulong Snapshot(this TestCluster cluster, TestNode node, string group = TestCluster.Machine) =>
         cluster.Await(node.Administer(AdministrationAction.TakeSnapshot, group: group));
 
-    public static Backup OpenBackup(this TestCluster cluster, TestNode node)
+    public static Backup OpenBackup(this TestCluster cluster, TestNode node, bool allowStale = false)
     {
         BackupBuilder builder = node.Running!.RunningParts.BeginBackup();
         builder.HoldLog();
         foreach (GroupStatus group in node.Running.Status.Groups.Skip(1))
             Assert.True(builder.TryAddLog(node.Inspect(group.Name)));
         builder.AddSnapshot(GroupId.System, cluster.Snapshot(node, "system"));
-        return builder.Finish(isStale: false, default);
+        return builder.Finish(allowStale, default);
     }
 
     public static byte[] ToBytes(this Backup backup)

@@ -62,6 +62,17 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void A_point_is_taken_from_a_backup_whose_key_is_there_but_an_older_one_never_replaces_the_newest()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        var point = new RestorePoint(Index: cluster.Issue("a").Index);
+        ListedBackup[] folder = [new("old", 0, cluster.Save().Summary, null), new("new", 0, cluster.Save().Summary, null)];
+
+        Assert.Equal([folder[1]], point.Choose(folder, backup => backup.Name == "new"));
+        Assert.Equal([folder[1]], new RestorePoint().Choose(folder, backup => backup.Name == "old"));
+    }
+
+    [Fact]
     public void A_restored_cluster_draws_numbers_of_its_own_and_can_be_restored_again()
     {
         TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
