@@ -13,6 +13,9 @@ namespace ReplicatedState.Client.Connections;
 /// </remarks>
 internal sealed partial class NodeDialler(string address, ConnectionSettings settings, ILogger logger) : IDisposable
 {
+    /// <summary>One lost connection doesn't show that TCP can't pass.</summary>
+    private const int OffersMax = 2;
+
     private readonly GrpcConnection _grpc = new(address, settings);
     private volatile bool _isTcpUnanswered;
 
@@ -25,26 +28,35 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
         StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
     {
         // An attempt that TCP used up is followed by one without it.
-        Metadata offer = _isTcpUnanswered ? headers : [.. headers, TcpProtocol.Upgrade];
+        int offers = _isTcpUnanswered ? 0 : OffersMax;
         _isTcpUnanswered = false;
-        IDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, offer, greeting, cancellation).ConfigureAwait(false);
-        if (!TcpProtocol.HasUpgrade(stream.Headers))
-            return stream;
-        stream.Dispose();
-        _grpc.CloseIfUnused();
-        try
+        for (Exception? failure = null; ;)
         {
-            return await TcpDialledStream.OpenAsync(address, settings, name, headers, greeting, cancellation).ConfigureAwait(false);
-        }
-        catch (Exception e) when (ConnectionFailure.IsOne(e))
-        {
-            _isTcpUnanswered = cancellation.IsCancellationRequested;
-            cancellation.ThrowIfCancellationRequested();
-            stream = await GrpcDialledStream.OpenAsync(_grpc, name, headers, greeting, cancellation).ConfigureAwait(false);
-            LogNoTcp(logger, address, ConnectionFailure.Reason(e));
-            return stream;
+            Metadata sent = offers > 0 ? [.. headers, TcpProtocol.Upgrade] : headers;
+            IDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, sent, greeting, cancellation).ConfigureAwait(false);
+            if (offers == 0 && failure is not null)
+                LogNoTcp(logger, address, failure is OperationCanceledException ? "no answer" : ConnectionFailure.Reason(failure));
+            if (offers == 0 || !TcpProtocol.HasUpgrade(stream.Headers))
+                return stream;
+            stream.Dispose();
+            _grpc.CloseIfUnused();
+            try
+            {
+                return await OpenTcpAsync(name, headers, greeting, cancellation).ConfigureAwait(false);
+            }
+            catch (Exception e) when (ConnectionFailure.IsOne(e))
+            {
+                _isTcpUnanswered = cancellation.IsCancellationRequested;
+                cancellation.ThrowIfCancellationRequested();
+                (failure, offers) = (e, e is OperationCanceledException ? 0 : offers - 1);
+            }
         }
     }
+
+    /// <summary>Opens a stream to a node that is known to speak TCP.</summary>
+    public Task<IDialledStream> OpenTcpAsync(
+        StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
+        TcpDialledStream.OpenAsync(address, settings, name, headers, greeting, cancellation);
 
     /// <inheritdoc/>
     public void Dispose() => _grpc.Dispose();

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Polly;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Transport;
 
@@ -31,6 +32,7 @@ internal sealed partial class LaneSender : IDisposable
     private int? _frameSizeMax;
     private bool _isWaiting;
     private bool _isRefused;
+    private bool _renewsTcp;
     private volatile bool _isRenewing;
     private string? _lastFailure;
 
@@ -109,6 +111,7 @@ internal sealed partial class LaneSender : IDisposable
         string reason = await ServeAsync(stream).ConfigureAwait(false);
         _stop.Token.ThrowIfCancellationRequested();
         _dialler.OnDisconnected(_lane);
+        _renewsTcp = _isRenewing && stream is TcpDialledStream;
         if (_isRenewing)
             return;
         LogDown(_logger, Level, _lane, _address, reason);
@@ -164,7 +167,10 @@ internal sealed partial class LaneSender : IDisposable
         FrameBuffer frame = FrameBuffer.Rent();
         _dialler.WriteHello(_lane, frame);
         hello.Add(frame);
-        IDialledStream stream = await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
+        // No heartbeat is sent during a renewal, so it skips the handshake over gRPC.
+        IDialledStream stream = Interlocked.Exchange(ref _renewsTcp, false)
+            ? await _node.OpenTcpAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
+            : await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
         hello.Clear();
         try
         {

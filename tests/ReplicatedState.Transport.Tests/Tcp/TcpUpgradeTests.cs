@@ -1,10 +1,14 @@
+using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Tcp;
@@ -43,6 +47,49 @@ public sealed class TcpUpgradeTests
     }
 
     [Fact]
+    public async Task A_TCP_connection_that_is_lost_while_it_opens_is_dialled_again()
+    {
+        int connections = 0;
+        await using NodeHost host = await NodeHost.StartAsync(
+            ScriptedNode.Echo(),
+            isTcp: true,
+            listen: endpoint => endpoint.Use(next => connection =>
+                Interlocked.Increment(ref connections) == 2 ? Task.CompletedTask : next(connection)));
+        using var loggers = new LoggerFactory([host.Log]);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address } }, loggers);
+
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([7]), default, default);
+
+        await host.LoggedAsync("is open (TCP)");
+    }
+
+    [Fact]
+    public async Task A_lane_renews_its_TCP_connection_without_a_handshake_over_gRPC()
+    {
+        int tcp = 0, lateGrpc = 0;
+        bool isUp = false;
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: options => options.Security = new ShortConnections(),
+            isTcp: true,
+            listen: endpoint => endpoint.Use(next => async connection =>
+            {
+                ReadResult first = await connection.Transport.Input.ReadAsync();
+                if (Volatile.Read(ref isUp))
+                    Interlocked.Increment(ref first.Buffer.FirstSpan.StartsWith("PRI"u8) ? ref lateGrpc : ref tcp);
+                connection.Transport.Input.AdvanceTo(first.Buffer.Start);
+                await next(connection);
+            }));
+        host.Transport.Start(new RecordingReceiver());
+        using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
+        await host.LoggedAsync("is up (TCP)", times: 3);
+        Volatile.Write(ref isUp, true);
+
+        await Wait.UntilAsync(() => Volatile.Read(ref tcp) >= 3, "the lanes are renewed");
+
+        Assert.Equal(0, lateGrpc);
+    }
+
+    [Fact]
     public async Task The_frameworks_TLS_options_apply_and_only_the_TCP_connections_stay_open()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -67,5 +114,18 @@ public sealed class TcpUpgradeTests
 
         await host.LoggedAsync("is up (TCP)", times: 3);
         await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "one connection for each lane is left");
+    }
+
+    private sealed class ShortConnections : IPeerSecurity
+    {
+        public TimeSpan ConnectionMaxAge => TimeSpan.FromSeconds(1);
+
+        public NodeConnector Connect() => new(tls: null);
+
+        public void AddProof(Metadata headers)
+        {
+        }
+
+        public PeerProof? Check(IReadOnlyList<string>? certificateNames, Metadata answer) => null;
     }
 }
