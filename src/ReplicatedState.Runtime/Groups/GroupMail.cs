@@ -35,6 +35,9 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     public void OnSnapshotFlawed(ulong index, string flaw) => Post(ShardMail.SnapshotFlawed(replica, index, flaw));
 
     /// <inheritdoc/>
+    public void OnSnapshotOffered(ulong index) => replica.Parts.CatchingUp.OnSnapshotOffered(index);
+
+    /// <inheritdoc/>
     public void OnSnapshotReceived(ReceivedSnapshot snapshot) => Post(ShardMail.SnapshotReceived(replica, snapshot));
 
     /// <inheritdoc/>

@@ -23,6 +23,9 @@ internal interface ISnapshotClient
     /// <summary>A captured state couldn't be read back and was not kept.</summary>
     void OnSnapshotFlawed(ulong index, string flaw);
 
+    /// <summary>Another node offers a snapshot at this index.</summary>
+    void OnSnapshotOffered(ulong index);
+
     /// <summary>A snapshot has arrived from another node, whole and durable.</summary>
     void OnSnapshotReceived(ReceivedSnapshot snapshot);
 

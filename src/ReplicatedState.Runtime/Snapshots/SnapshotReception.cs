@@ -71,6 +71,7 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
             return;
         }
 
+        client.OnSnapshotOffered(offer.Position.Index);
         Forget(offer.Group);
         if (FindPresent(offer) is { } present)
         {

@@ -51,6 +51,19 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void A_follower_has_not_caught_up_while_its_snapshot_is_under_way()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => ChunksOf(observer) >= 12);
+
+        Assert.False(straggler.Group()!.HasCaughtUp);
+        CatchUp(cluster, straggler);
+        cluster.RunUntil(() => straggler.Group()!.HasCaughtUp);
+    }
+
+    [Fact]
     public void A_follower_that_restarts_during_a_transfer_resumes_at_the_end_of_its_file()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);

@@ -17,12 +17,13 @@ internal sealed class CatchingUp(long settleMs)
     private long _heardAtMs;
     private long _goalAtMs;
     private ulong _goal;
+    private ulong _offered;
     private bool _hasGoal;
 
     /// <summary>The highest commit index that a leader has sent; on the leader, its own.</summary>
     public ulong Committed { get; private set; }
 
-    /// <summary>Whether this replica has ever applied everything that was committed when it came back.</summary>
+    /// <summary>Whether this replica has applied everything that was committed when it came back, and awaits no snapshot.</summary>
     public bool HasCaughtUp { get; private set; }
 
     /// <summary>How long committed entries have been waiting to be applied here; 0 if there are none.</summary>
@@ -56,9 +57,14 @@ internal sealed class CatchingUp(long settleMs)
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs - settleMs);
     }
 
+    /// <summary>A leader offers a snapshot. Its heartbeats don't show this lag: they commit only what this log has. Any thread.</summary>
+    public void OnSnapshotOffered(ulong index) => Volatile.Write(ref _offered, index);
+
     /// <summary>Compares the commit index with what is applied.</summary>
     public void Look(ulong applied, long nowMs)
     {
+        ulong offered = Volatile.Read(ref _offered);
+        Committed = Math.Max(Committed, offered);
         SilenceMs = _firstHeardAtMs == long.MaxValue ? 0 : nowMs - _heardAtMs;
         if (_firstHeardAtMs == long.MaxValue || nowMs - _firstHeardAtMs < settleMs)
             return;
@@ -68,7 +74,7 @@ internal sealed class CatchingUp(long settleMs)
             (_hasGoal, _goal, _goalAtMs) = (true, Committed, nowMs);
         }
 
-        HasCaughtUp |= applied >= _goal;
+        HasCaughtUp = (HasCaughtUp || applied >= _goal) && applied >= offered;
         BehindMs = applied >= Committed ? 0 : nowMs - _goalAtMs;
     }
 
