@@ -71,7 +71,7 @@ internal static class KeyEffects
         new("storage.max_batch_delay", "5ms", e => e.Node.Storage.MaxBatchDelayUs, 5000L),
         new("storage.compact_on_start", "true", e => e.Store.MergeOnOpen, true),
         new("storage.badger_options.mem_table_size", "16MiB", e => e.Store.SegmentBytes, 16L << 20),
-        new("storage.badger_options.num_mem_tables", "2", e => e.Store.FrozenBytesMax, 64L << 20),
+        new("storage.badger_options.num_mem_tables", "2", e => e.Store.FrozenBytesMax, 16L << 20),
         new("storage.sync_writes", "false", e => e.Node.Storage.SyncWrites, false),
         new("storage.low_space", "1GiB", e => e.Node.Storage.LowSpaceBytes, 1L << 30),
         new("storage.low_space_percent", "9", e => e.Node.Storage.LowSpacePercent, 9),

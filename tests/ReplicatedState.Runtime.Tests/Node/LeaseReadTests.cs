@@ -25,7 +25,7 @@ public sealed class LeaseReadTests
 
             TestCall byLease = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
             TestCall byQuorum = cluster.Leader.Query(Tally.TotalOf("a"));
-            Assert.Equal(raft == Leases, byLease.IsComplete); // on the caller's thread
+            Assert.Equal(raft == Leases && isQuick, byLease.IsComplete); // on the caller's thread
             cluster.Scheduler.RunUntilIdle(); // no time passes, so no message arrives
 
             Assert.Equal(raft == Leases, byLease.IsComplete);
@@ -125,11 +125,13 @@ public sealed class LeaseReadTests
     }
 
     [Fact]
-    public void After_a_slow_lease_read_the_next_ones_leave_the_callers_thread_for_a_while()
+    public void Lease_reads_run_on_the_callers_thread_only_while_the_machine_is_known_to_be_quick()
     {
         TestCluster cluster = TestCluster.Formed(
             1, raft: Leases, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<PausingTally>())]);
         cluster.RunFor(50);
+        Assert.False(IsAnsweredAtOnce());
+        MoveToShard(cluster, cluster.Leader);
         PausingTally.PauseOnce(() => cluster.RunFor(20));
         Assert.True(IsAnsweredAtOnce());
 

@@ -29,6 +29,9 @@ internal sealed class GroupMachineSlot
     /// <summary>True while the apply worker has the machine. For other threads it is only a hint.</summary>
     public bool IsLent { get; private set; }
 
+    /// <summary>Whether <see cref="ApplyPace"/> last let the machine run on the shard. For other threads it is only a hint.</summary>
+    public bool IsQuick { get; set; }
+
     /// <summary>False if the binary lacks the machine, and until its snapshot has been read.</summary>
     public bool IsFilled => _current is not null;
 

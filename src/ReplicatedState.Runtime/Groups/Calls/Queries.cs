@@ -139,7 +139,9 @@ internal sealed class Queries(
     /// <remarks>The caller may be reading a stream with calls for other machines, so a busy or slow machine goes the long way.</remarks>
     private bool TryAnswerByPublishedLease(NodeRequest query)
     {
-        if (query.InPages || !node.Options.Advanced.ReadIndex || machine.IsLent || query.ArrivedUs < Volatile.Read(ref _slowUntilUs))
+        if (query.InPages || !node.Options.Advanced.ReadIndex)
+            return false;
+        if (!machine.IsQuick || machine.IsLent || query.ArrivedUs < Volatile.Read(ref _slowUntilUs))
             return false;
         if (!lease.Holds(out HardState before) || !machine.HasApplied(before.Commit))
             return false;
