@@ -4,7 +4,7 @@ using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Transport;
 
-/// <summary>The node's end of a stream that a peer or a client has opened. Its handler refuses it by an <see cref="RpcException"/>.</summary>
+/// <summary>The node's end of a stream that a peer or client opened. Its handler refuses it by an <see cref="RpcException"/>.</summary>
 internal interface IAcceptedStream : IMessageStream
 {
     /// <summary>The other end's address, for logs.</summary>

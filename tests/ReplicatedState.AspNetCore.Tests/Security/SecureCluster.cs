@@ -35,7 +35,8 @@ internal sealed class SecureCluster : IAsyncDisposable
 
     /// <summary>Starts nodes, and waits until they have a leader if they are expected to find one.</summary>
     public static async Task<SecureCluster> StartAsync(
-        int nodes, Action<string, ConsensusOptions> configure, bool formsCluster = true, SiteSettings? site = null, string transport = "grpc")
+        int nodes, Action<string, ConsensusOptions> configure, bool formsCluster = true, SiteSettings? site = null,
+        string transport = "grpc")
     {
         var cluster = new SecureCluster(nodes) { _site = site, _transport = transport };
         for (int i = 0; i < nodes; i++)

@@ -13,7 +13,7 @@ using ReplicatedState.Benchmarks.Wire;
 
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>Kommander on its RocksDB log, synced on a majority. It leaves batching to the application, so writes are gathered here.</summary>
+/// <summary>Kommander on its RocksDB log, synced on a majority. It leaves batching to its user, so writes are gathered here.</summary>
 internal sealed class KommanderKv(IRaft raft) : KvService
 {
     private const int Partition = 1;
