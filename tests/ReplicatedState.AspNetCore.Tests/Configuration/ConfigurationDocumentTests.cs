@@ -12,7 +12,7 @@ public sealed partial class ConfigurationDocumentTests
         ["node_id", "bind_addr", "bind_port", "advertise_addr", "advertise_port", "advertise_http"];
 
     [Fact]
-    public void The_page_has_one_row_for_every_key() =>
+    public void The_manual_has_one_row_for_every_key() =>
         Assert.Equal(ConsensusKeys.All.Select(key => key.Path).Append("peers").Append("admin_api.users").Order(), Rows().Keys.Order());
 
     [Fact]
@@ -50,8 +50,14 @@ public sealed partial class ConfigurationDocumentTests
 
     private static string Document() => Repository.Read("docs/configuration.md");
 
-    private static Dictionary<string, string> Rows() =>
-        RowPattern().Matches(Document()).ToDictionary(row => row.Groups["key"].Value, row => row.Groups["default"].Value.Trim());
+    /// <summary>The rows of every table that begins with the columns "key" and "default". A second row for a key throws.</summary>
+    private static Dictionary<string, string> Rows() => Directory.EnumerateFiles(Repository.PathOf("docs"), "*.md")
+        .SelectMany(static page => TablePattern().Matches(File.ReadAllText(page)))
+        .SelectMany(static table => RowPattern().Matches(table.Value))
+        .ToDictionary(static row => row.Groups["key"].Value, static row => row.Groups["default"].Value.Trim());
+
+    [GeneratedRegex(@"^\| key \| default \|.*(\n\|.*)+", RegexOptions.Multiline | RegexOptions.IgnoreCase)]
+    private static partial Regex TablePattern();
 
     [GeneratedRegex(@"^\| `(?<key>[a-z_.]+)` \| (?<default>[^|]*) \|", RegexOptions.Multiline)]
     private static partial Regex RowPattern();
