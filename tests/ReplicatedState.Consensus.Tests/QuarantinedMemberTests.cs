@@ -163,7 +163,7 @@ public sealed class QuarantinedMemberTests
     [Fact]
     public void A_leader_of_a_later_term_does_not_detect_entries_lost_before_it()
     {
-        // What is detected is only what the leader in office has itself been told (docs/operations.md).
+        // What is detected is only what the leader in office has itself been told (docs/recovery.md).
         var cluster = new TestCluster(3);
         TestNode leader = cluster.Elect(1);
         DurableLog backup = cluster[3].Disk.Clone();

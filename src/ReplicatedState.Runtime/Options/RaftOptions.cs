@@ -1,6 +1,9 @@
 namespace ReplicatedState.Runtime.Options;
 
-/// <summary>The <c>raft.*</c> keys.</summary>
+/// <summary>
+/// The Raft settings of a node. The defaults here apply only without a host: <c>AddReplicatedState</c> sets these values from the
+/// <c>raft.*</c> keys, which have defaults of their own, such as a heartbeat of 100 ms (<c>docs/configuration.md</c>).
+/// </summary>
 public sealed record RaftOptions
 {
     /// <summary>
@@ -9,7 +12,7 @@ public sealed record RaftOptions
     /// </summary>
     public int HeartbeatIntervalMs { get; init; } = 1000;
 
-    /// <summary>Milliseconds of a core\'s tick.</summary>
+    /// <summary>Milliseconds of a core's tick.</summary>
     internal int TickMs => Math.Max(1, HeartbeatIntervalMs / 2);
 
     /// <summary>

@@ -3,7 +3,7 @@ using ReplicatedState.Analyzers.Compatibility;
 
 namespace ReplicatedState.Analyzers.Tests.Compatibility;
 
-/// <summary>The contract lines and the messages of the compiler that docs/upgrades.md shows are those that its code gets.</summary>
+/// <summary>The code of docs/upgrades.md gets the contract lines and the compiler's messages that the manual shows.</summary>
 public sealed class UpgradesPageTests
 {
     private static readonly string Root = Repository.Root;
@@ -21,7 +21,7 @@ public sealed class UpgradesPageTests
     [InlineData("RSM3010", "string Guest);", "string Guest, int Nights = 1);")]
     [InlineData("RSM3004", "string guest) =>", "string guest, int nights = 1) =>")]
     [InlineData("RSM3012", "    [Command]", "    [State] private long _nightsSold;\n\n    [Command]")]
-    public async Task The_page_quotes_the_diagnostic_for_a_member_added_without_Since(string id, string before, string after)
+    public async Task The_page_of_the_rule_quotes_the_diagnostic_for_a_member_added_without_Since(string id, string before, string after)
     {
         string source = Source("RoomsFirst.cs");
         Assert.Contains(before, source, StringComparison.Ordinal);
@@ -30,7 +30,8 @@ public sealed class UpgradesPageTests
             await FindAsync(source.Replace(before, after, StringComparison.Ordinal), shipped: Contract(0), unshipped: ""),
             diagnostic => diagnostic.Id == id);
 
-        Assert.Contains($"{id}: {said.GetMessage(null)}", Page, StringComparison.Ordinal);
+        string rule = await File.ReadAllTextAsync(Path.Combine(Root, "docs", "analyzers", $"{id}.md"));
+        Assert.Contains($"{id}: {said.GetMessage(null)}", rule, StringComparison.Ordinal);
     }
 
     private static async Task<IEnumerable<Diagnostic>> FindAsync(string source, string shipped, string unshipped) =>

@@ -38,7 +38,8 @@ public sealed class FeatureListTests : IAsyncLifetime
         ChildProcess.Require("bash", "curl");
         int leader = await LeaderAsync();
         await SendAsync(HttpMethod.Post, leader, "apply", """{ "type": "set", "payload": { "key": "a", "value": "b" } }""");
-        string[] examples = Repository.Read("docs/operations.md").Split("\n## Troubleshooting\n")[1].Split("\n## ")[0].Split("\n$ ")[1..];
+        string[] examples = Repository.Read("docs/troubleshooting.md")
+            .Split("\n## Ask the cluster\n")[1].Split("\n## ")[0].Split("\n$ ")[1..];
 
         Assert.Equal(6, examples.Length);
         foreach (string[] example in examples.Select(static example => example.Split("```")[0].Split('\n', 2)))

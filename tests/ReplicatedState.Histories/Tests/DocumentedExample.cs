@@ -3,7 +3,7 @@ using ReplicatedState.Testing.Histories;
 
 namespace ReplicatedState.Histories.Tests;
 
-/// <summary>The example of docs/testing.md, as a test that runs; the page must show these lines.</summary>
+/// <summary>The example of docs/histories.md, as a test that runs; the page must show these lines.</summary>
 public sealed class DocumentedExample
 {
     private readonly Counter _counter = new();
@@ -25,7 +25,7 @@ public sealed class DocumentedExample
         string folder = AppContext.BaseDirectory;
         while (!File.Exists(Path.Combine(folder, "ReplicatedState.sln")))
             folder = Path.GetDirectoryName(folder) ?? throw new FileNotFoundException("The repository of these tests isn't here.");
-        string page = File.ReadAllText(Path.Combine(folder, "docs", "testing.md"));
+        string page = File.ReadAllText(Path.Combine(folder, "docs", "histories.md"));
         string[] source = File.ReadAllLines(Path.Combine(folder, "tests", "ReplicatedState.Histories", "Tests", "DocumentedExample.cs"));
         int regions = 0;
         for (int at = 0; at < source.Length; at++)
@@ -37,7 +37,7 @@ public sealed class DocumentedExample
             string[] lines = source[(at + 1)..end];
             int indent = lines.Where(l => l.Length > 0).Min(l => l.Length - l.TrimStart().Length);
             string shown = string.Join('\n', lines.Select(l => l.Length == 0 ? l : l[indent..]));
-            Assert.True(page.Contains(shown, StringComparison.Ordinal), $"docs/testing.md doesn't show:\n{shown}");
+            Assert.True(page.Contains(shown, StringComparison.Ordinal), $"docs/histories.md doesn't show:\n{shown}");
         }
 
         Assert.Equal(2, regions);

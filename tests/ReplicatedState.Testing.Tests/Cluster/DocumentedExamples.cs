@@ -59,7 +59,6 @@ public sealed class DocumentedExamples
     [InlineData("testing.md", "tests/ReplicatedState.Testing.Tests/Cluster/UpgradeTests.cs", 1)]
     [InlineData("upgrades.md", "tests/ReplicatedState.Testing.Tests/Documentation/RoomsFirst.cs", 1)]
     [InlineData("upgrades.md", "tests/ReplicatedState.Testing.Tests/Documentation/RoomsSecond.cs", 1)]
-    [InlineData("upgrades.md", "tests/ReplicatedState.Testing.Tests/Documentation/RoomsTests.cs", 1)]
     public void The_page_shows_this_code(string name, string file, int expected)
     {
         string folder = AppContext.BaseDirectory;

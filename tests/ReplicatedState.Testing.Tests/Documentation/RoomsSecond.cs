@@ -4,11 +4,9 @@ namespace ReplicatedState.Testing.Tests.Documentation.Second;
 [ReplicatedStateMachine("rooms", Version = 2)]
 public sealed partial class Rooms
 {
-    // The new shape is a new record. The old member is state until version 2 is in effect, the new one from then on.
     [State(Until = 2)] private readonly SortedDictionary<string, Reservation> _reservations = new(StringComparer.Ordinal);
     [State(Since = 2)] private readonly SortedDictionary<string, Booking> _bookings = new(StringComparer.Ordinal);
 
-    // A new state member.
     [State(Since = 2)] private long _nightsSold;
 
     [Migrate(1, 2)]
@@ -19,7 +17,6 @@ public sealed partial class Rooms
         _nightsSold = _bookings.Count;
     }
 
-    // A new parameter: the last one, with a default value.
     [Command]
     public void Reserve(string room, string guest, CommandContext context, [Since(2)] int nights = 1)
     {

@@ -2,10 +2,9 @@ using ReplicatedState.Testing.Tests.Documentation.First;
 
 namespace ReplicatedState.Testing.Tests.Documentation;
 
-/// <summary>What docs/upgrades.md shows of tests, as a test that runs.</summary>
+/// <summary>The upgrade that docs/upgrades.md shows, on simulated clusters.</summary>
 public sealed class RoomsTests
 {
-    // begin page
     [Fact]
     public Task No_reservation_is_lost_by_the_upgrade() => SimulatedCluster.Of<First.Rooms>()
         .UpgradeTo<Second.Rooms>()
@@ -17,5 +16,4 @@ public sealed class RoomsTests
             Assert.Equal("ada", (await rooms.FindAsync(room))?.Guest);
         })
         .RunAsync(SimulatedCluster.Seeds(first: 1, count: 3));
-    // end page
 }
