@@ -1,0 +1,24 @@
+using LocksSample;
+
+WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
+builder.AddReplicatedState().AddStateMachine<Locks>();
+builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, LeaseJson.Default));
+
+WebApplication app = builder.Build();
+app.UseReplicatedStateProblems();
+app.MapReplicatedState();
+
+app.MapPost("/locks/{name}", ValueTask<Lease> (string name, string owner, int seconds, ILocksClient locks) =>
+    locks.AcquireAsync(name, owner, TimeSpan.FromSeconds(seconds)));
+app.MapPut("/locks/{name}", ValueTask<Lease> (string name, long token, int seconds, ILocksClient locks) =>
+    locks.RenewAsync(name, token, TimeSpan.FromSeconds(seconds)));
+app.MapDelete("/locks/{name}", async Task<IResult> (string name, long token, ILocksClient locks) =>
+    await locks.ReleaseAsync(name, token) ? Results.Text("released") : Results.Text("not held", statusCode: 409));
+app.MapGet("/locks/{name}", async Task<IResult> (string name, ILocksClient locks) =>
+    await locks.FindAsync(name) is { } lease ? Results.Ok(lease) : Results.Text("free", statusCode: 404));
+
+var report = new FencedReport();
+app.MapPut("/report", (long token, string text) =>
+    report.TryWrite(token, text) ? Results.Text("written") : Results.Text("stale token", statusCode: 409));
+app.MapGet("/report", () => report.Text);
+await app.RunAsync();
