@@ -117,13 +117,16 @@ internal sealed class NodeParts
         var reconciler = new GroupReconciler(View, Groups);
         var versions = new VersionOrders(View, Groups, handshake, queue, reconciler);
         var trials = new UnattendedTrials(log, Groups, queue);
+        Addresses = new AddressBook(Node);
+        var search = new PeerSearch(Node, Addresses, Peers, handshake, services.Transport);
+        var founders = new FounderChoice(Node, Addresses, search, Peers, handshake);
         var formation = new ClusterFormation(
-            Node, View, directory, store, stored, Storage, Peers, sender, handshake, queue, Shards, services.Entropy);
+            Node, View, directory, store, stored, Storage, Peers, sender, handshake, founders, queue, Shards, services.Entropy);
         _administrator = new Administrator(
             Node, View, Groups, Peers, sender, handshake, queue, reconciler, versions, firstId: services.Entropy.DrawUInt64());
         var router = new FrameRouter(Shards, Groups, new InboundFramePool(slabs), _snapshots, formation, _administrator);
-        _receiver = new StreamReceiver(Node, View, Peers, handshake, queue, router);
-        _upkeep = new PeerUpkeep(Node, View, Peers, handshake, queue, Space, router, services.Transport, new AddressFile(
+        _receiver = new StreamReceiver(Node, View, Peers, handshake, Addresses, queue, router);
+        _upkeep = new PeerUpkeep(Node, View, Peers, handshake, search, queue, Space, router, services.Transport, new AddressFile(
             services.Disk, directory.AddressesPath));
         Supervisor = new Supervisor(
             Node, queue, lostEntries, formation, _upkeep, new MemberWatch(Node, View, Groups, Peers, handshake),
@@ -146,6 +149,8 @@ internal sealed class NodeParts
     public ClusterView View { get; } = new();
 
     public PeerRegistry Peers { get; } = new();
+
+    public AddressBook Addresses { get; }
 
     public GroupDirectory Groups { get; } = new();
 

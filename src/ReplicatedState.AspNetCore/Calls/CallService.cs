@@ -133,7 +133,7 @@ internal sealed class CallService(
     /// request itself, so the command sees none.
     /// </summary>
     private string? CallerOf(HttpContext context) =>
-        security.CanProveNode || configuration.Options.Peers.Count <= 1 ? context.Features.Get<Caller>()?.Name : null;
+        security.CanProveNode || configuration.Options.OtherNodes == 0 ? context.Features.Get<Caller>()?.Name : null;
 
     private static IStateMachineChannel WithKey(IStateMachineChannel channel, string? key)
     {

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using Microsoft.Extensions.Configuration;
 
 namespace ReplicatedState.AspNetCore.Configuration;
@@ -24,7 +22,7 @@ internal static class ConsensusConfigurationReader
         {
             var seen = new Dictionary<string, ConfiguredValue>();
             peers.Begin(layer.Where(static value => KeyName.Normalize(value.Segments[0]) == PeersPath));
-            foreach (ConfiguredValue value in layer)
+            foreach (ConfiguredValue value in DiscoveryRules.JoinEndpoints(layer))
             {
                 if (!seen.TryAdd(value.NormalizedPath, value) && seen[value.NormalizedPath].Text != value.Text)
                     report.Refuse(
@@ -93,8 +91,8 @@ internal static class ConsensusConfigurationReader
             return;
         if (Keys.TryGetValue(value.NormalizedPath, out ConsensusKey? key))
             Assign(key, value, into, report);
-        else if (Planned.TryGetValue(value.NormalizedPath, out PlannedKey? planned) || IsItemOfPlanned(value, out planned))
-            CheckPlanned(planned, value, into, report);
+        else if (Planned.TryGetValue(value.NormalizedPath, out PlannedKey? planned))
+            CheckPlanned(planned, value, report);
         else
             RefuseUnknown(value, report);
     }
@@ -105,28 +103,22 @@ internal static class ConsensusConfigurationReader
         {
             key.Assign(into, value.Text);
         }
+        catch (FormatException mistake) when (into.Peers.Count > 0 && key.Path.StartsWith("discovery.", StringComparison.Ordinal))
+        {
+            // Discovery never stops a node that knows its peers.
+            report.Warn($"{key.Path}: {mistake.Message}; the default is used (in {value.Origin})");
+        }
         catch (FormatException mistake)
         {
             report.Refuse($"{key.Path}: {mistake.Message} (in {value.Origin})");
         }
     }
 
-    /// <summary>Whether the value is an element of a list, such as <c>discovery.endpoints</c>.</summary>
-    private static bool IsItemOfPlanned(ConfiguredValue value, [NotNullWhen(true)] out PlannedKey? list)
-    {
-        list = null;
-        return int.TryParse(value.Segments[^1], NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            && Planned.TryGetValue(string.Join('.', value.Segments.SkipLast(1).Select(KeyName.Normalize)), out list);
-    }
-
-    private static void CheckPlanned(PlannedKey key, ConfiguredValue value, ConsensusOptions into, ConfigurationReport report)
+    private static void CheckPlanned(PlannedKey key, ConfiguredValue value, ConfigurationReport report)
     {
         if (key.TunesOtherStore || IsAsBuilt(key, value.Text))
             return;
-        if (key.PeersSuffice && into.Peers.Count > 0)
-            report.Warn(
-                $"{key.Path}: '{value.Text}' isn't used in this version: the peers are those of the list 'peers' (in {value.Origin})");
-        else if (key.Refusal is not null)
+        if (key.Refusal is not null)
             report.Refuse($"{key.Path}: '{SecretKeys.Show(value)}' is not possible: {key.Refusal} (in {value.Origin})");
         else
             report.Warn($"{key.Path}: '{value.Text}' has no effect in this version (in {value.Origin})");

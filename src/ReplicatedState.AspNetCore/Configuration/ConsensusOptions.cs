@@ -80,6 +80,9 @@ public sealed class ConsensusOptions
     /// </summary>
     public bool? UpgradeAutoActivate { get; set; }
 
+    /// <summary>How nodes find each other's addresses.</summary>
+    public DiscoverySection Discovery { get; } = new();
+
     /// <summary>Timing, batching and log retention.</summary>
     public RaftSection Raft { get; } = new();
 
@@ -115,4 +118,10 @@ public sealed class ConsensusOptions
 
     /// <summary>Which events of the cluster the application gets.</summary>
     public EventsSection Events { get; } = new();
+
+    /// <summary>Whether the node learns of all other nodes by discovery.</summary>
+    internal bool DiscoversPeers => Discovery.IsOn && Peers.Count == 0;
+
+    /// <summary>How many other nodes the configuration suggests. With discovery there is at least one.</summary>
+    internal int OtherNodes => DiscoversPeers ? Math.Max(1, Discovery.ExpectedNodes - 1) : Math.Max(0, Peers.Count - 1);
 }

@@ -12,6 +12,7 @@ internal static class ConsensusOptionsValidator
         ValidateIdentity(options, report);
         ValidateEndpoints(options, report);
         ValidatePeers(options, report);
+        DiscoveryRules.Validate(options, report);
         ValidateRaft(options.Raft, report);
         LeaseRules.Validate(options, report);
         AdvancedRules.Validate(options, report);
@@ -133,7 +134,7 @@ internal static class ConsensusOptionsValidator
                 break;
             case "memory":
                 report.Warn("storage.type: 'memory' forgets the log when the process ends; for tests only");
-                if (options.Peers.Count > 1)
+                if (options.OtherNodes > 0)
                     report.Refuse("storage.type: 'memory' with peers would let a restarted voter forget its vote; use zonetree");
                 break;
             case "badger" or "boltdb" or "pebble":
@@ -182,8 +183,7 @@ internal static class ConsensusOptionsValidator
         RequireAtLeast("transport.keep_alive_interval", transport.KeepAliveInterval, TimeSpan.FromSeconds(1), report);
         RequireAtLeast("transport.keep_alive_timeout", transport.KeepAliveTimeout, TimeSpan.FromSeconds(1), report);
         RequirePositive("transport.connection_timeout", transport.ConnectionTimeout, report);
-        int others = Math.Max(0, options.Peers.Count - 1);
-        RequireAtLeast("transport.max_connections", transport.MaxConnections, Math.Max(1, 3 * others), report);
+        RequireAtLeast("transport.max_connections", transport.MaxConnections, Math.Max(1, 3 * options.OtherNodes), report);
     }
 
     private static void RequirePort(string key, int port, int min, ConfigurationReport report)

@@ -45,7 +45,7 @@ internal static class LeaseRules
                 $"election.leader_stickiness: {Duration.Format(election.LeaderStickiness)} is less than raft.election_timeout_min, "
                 + $"{Duration.Format(options.Raft.ElectionTimeoutMin)}, the time for which voters ignore other candidates in any case: "
                 + "lower raft.election_timeout_min, or remove this key");
-        if (!election.Enabled && options.Peers.Count < 2)
+        if (!election.Enabled && options.OtherNodes == 0)
             report.Refuse("election.enabled: false isn't possible without peers: the node could never become leader");
     }
 

@@ -46,6 +46,11 @@ internal sealed record NodeAddresses(IPEndPoint Peer, IPEndPoint? Http, string A
     /// </summary>
     private static IPAddress DefaultListenAddress(ConsensusOptions options, PeerEntry? self)
     {
+        // Discovery may list a node by both families.
+        if (options.DiscoversPeers && !ConsensusOptionsValidator.IsLoopback(options.AdvertiseAddr))
+            return Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any;
+        if (options.DiscoversPeers)
+            return ParseListenAddress(options.AdvertiseAddr, IPAddress.Loopback);
         if (options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address)))
             return IPAddress.TryParse(self?.Address, out IPAddress? own) ? own : IPAddress.Loopback;
         return options.Peers.Any(static peer =>

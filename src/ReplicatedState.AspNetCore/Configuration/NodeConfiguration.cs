@@ -32,13 +32,14 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
         ConsensusOptionsValidator.Validate(options, report);
         if (options.Storage.Path.Length > 0)
             options.Storage.Path = DataPath.Resolve(options.Storage.Path, contentRoot);
-        if (options.Peers.Count == 0 && options.Bootstrap == "never" && !DataPath.HoldsNode(options.Storage.Path))
+        bool isAlone = options.Peers.Count == 0 && !options.Discovery.IsOn;
+        if (isAlone && options.Bootstrap == "never" && !DataPath.HoldsNode(options.Storage.Path))
             report.Refuse(
                 $"bootstrap is 'never', there are no peers, and {options.Storage.Path} holds no node. "
                 + "Check that the node finds its configuration, and that storage.path is its data directory");
         else if (!isSet)
             report.Warn($"no configuration found: this node is a cluster of one in {options.Storage.Path}");
-        else if (options.Peers.Count == 0
+        else if (isAlone
             && !isSetInCode
             && options.Bootstrap == new ConsensusOptions().Bootstrap
             && !DataPath.HoldsNode(options.Storage.Path))

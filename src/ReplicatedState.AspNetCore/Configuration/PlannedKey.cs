@@ -10,6 +10,4 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// Whether the key tunes a store that this version replaces. Then it has no effect here, and won't have one in later versions either. All
 /// such keys share one warning.
 /// </param>
-/// <param name="PeersSuffice">Whether the value is accepted with a warning if there is a list of <c>peers</c>.</param>
-internal sealed record PlannedKey(
-    string Path, string? AsBuilt = null, string? Refusal = null, bool TunesOtherStore = false, bool PeersSuffice = false);
+internal sealed record PlannedKey(string Path, string? AsBuilt = null, string? Refusal = null, bool TunesOtherStore = false);

@@ -1,7 +1,7 @@
 namespace ReplicatedState.AspNetCore.Configuration;
 
 /// <summary>
-/// Keys that a later version will support. If a value asks for protection, durability or discovery that this version lacks, the node
+/// Keys that a later version will support. If a value asks for behaviour that this version lacks, the node
 /// doesn't start. If it only concerns tuning or monitoring, the node logs a warning. A value is accepted without a warning only if it
 /// describes what happens anyway.
 /// </summary>
@@ -19,14 +19,7 @@ internal static class PlannedKeys
         new("storage.bolt_options.no_grow_sync", TunesOtherStore: true),
         new("storage.bolt_options.initial_mmap_size", TunesOtherStore: true),
 
-        new("discovery.type", "static", "this version finds its peers in the list 'peers' only", PeersSuffice: true),
-        new("discovery.endpoints"),
-        new("discovery.namespace"),
-        new("discovery.service_name"),
-        new("discovery.refresh_interval"),
-        new("discovery.timeout"),
-        new("discovery.ttl"),
-        new("discovery.enable_watch"),
+        new("discovery.auto_join", "false", "discovery never changes the members: add a node by POST /consensus/cluster/nodes"),
 
         // There is no other way: the members of a cluster elect their leader among themselves.
         new("election.step_down_on_remove", "true"),

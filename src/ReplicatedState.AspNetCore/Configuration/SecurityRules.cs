@@ -15,7 +15,9 @@ internal static class SecurityRules
         SecuritySection security = options.Security;
         RequireLength("security.cluster_token", security.ClusterToken, report);
         RequireLength("security.accepted_token", security.AcceptedToken, report);
-        bool isLocal = options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address));
+        bool isLocal = options.DiscoversPeers
+            ? ConsensusOptionsValidator.IsLoopback(options.BindAddr.Length > 0 ? options.BindAddr : options.AdvertiseAddr)
+            : options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address));
         if (security.Rollout && !security.UsesTls && security.ClusterToken.Length == 0)
             report.Warn("security.rollout has no effect: nothing is being introduced");
         else if (security.Rollout)
@@ -90,7 +92,7 @@ internal static class SecurityRules
 
         if (!hasCredentials)
             report.Refuse("admin_api.enable_auth: no caller could identify itself: set admin_api.api_key");
-        if (options.Peers.Count > 1
+        if (options.OtherNodes > 0
             && !options.Security.EnableMtls
             && options.Security.ClusterToken.Length == 0
             && section.ApiKey.Length == 0)

@@ -106,7 +106,7 @@ internal sealed class PeerServer(
     private void Configure(KestrelServerOptions kestrel)
     {
         TransportSection section = configuration.Options.Transport;
-        var limit = new ConnectionLimit(section.MaxConnections, Math.Max(0, configuration.Options.Peers.Count - 1));
+        var limit = new ConnectionLimit(section.MaxConnections, configuration.Options.OtherNodes);
         kestrel.AddServerHeader = false;
         kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindowBytes;

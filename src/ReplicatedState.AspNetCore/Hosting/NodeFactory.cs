@@ -51,6 +51,8 @@ internal static class NodeFactory
             PeerAddress = configuration.Addresses.AdvertisedPeer,
             HttpAddress = configuration.Addresses.AdvertisedHttp,
             Peers = [.. options.Peers.Select(peer => new PeerAddress(peer.Id, NodeAddresses.HostAndPort(peer.Address, peer.Port)))],
+            UsesDiscovery = options.Discovery.IsOn,
+            ExpectedNodes = options.Bootstrap == "never" ? 0 : options.Discovery.ExpectedNodes,
             Raft = new RaftOptions
             {
                 HeartbeatIntervalMs = (int)options.Raft.HeartbeatInterval.TotalMilliseconds,

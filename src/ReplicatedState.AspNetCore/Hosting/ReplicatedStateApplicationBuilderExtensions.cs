@@ -12,6 +12,7 @@ using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Backups;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Hosting;
@@ -149,6 +150,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
         services.AddSingleton<ConfigurationReload>();
         services.AddHostedService<NodeService>();
+        services.AddHostedService<DiscoveryService>();
         services.AddSingleton<BackupSchedule>().AddHostedService(static provider => provider.GetRequiredService<BackupSchedule>());
     }
 

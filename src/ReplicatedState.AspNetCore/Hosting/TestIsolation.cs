@@ -41,6 +41,7 @@ internal sealed class TestIsolation(IServer? server, string? program) : IDisposa
         if (program == DocumentTool)
         {
             options.Peers.Clear();
+            (options.Discovery.Type, options.Discovery.ExpectedNodes) = (Defaults.Discovery.Type, 0);
             options.Backup.Interval = TimeSpan.Zero;
             (options.Bootstrap, options.BindAddr, options.AdvertiseAddr, options.BindPort, options.Storage.Path) =
                 (Defaults.Bootstrap, "127.0.0.1", Defaults.AdvertiseAddr, Defaults.BindPort, Defaults.Storage.Path);

@@ -30,6 +30,7 @@ internal sealed class ClusterFormation(
     PeerRegistry peers,
     PeerSender sender,
     Handshake handshake,
+    FounderChoice founders,
     SupervisorQueue supervisor,
     ShardSet shards,
     IEntropy entropy)
@@ -154,7 +155,8 @@ internal sealed class ClusterFormation(
     {
         if (_underWay)
             return;
-        string? reason = WhyNot(out List<Greeting> nodes);
+        List<Greeting> nodes = [];
+        string? reason = founders.Look(nowMs) ?? WhyNot(out nodes);
         WaitReason = reason is null ? null : $"No cluster yet: {reason}";
         if (reason is not null)
         {

@@ -57,6 +57,12 @@ public sealed record NodeOptions
     /// <summary>The most client calls that this node handles at once; further calls are refused as overloaded. Default: 16,384.</summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 
+    /// <summary>Whether the host fills the node's address book. Without peers, the node then chooses the founders from it.</summary>
+    internal bool UsesDiscovery { get; init; }
+
+    /// <summary><c>discovery.expected_nodes</c>: the number of those founders; 0 if the node only joins.</summary>
+    internal int ExpectedNodes { get; init; }
+
     /// <summary>The newest behaviour level that the node knows. Tests lower it to simulate a node of an earlier release.</summary>
     internal int KnownBehaviorLevel { get; init; } = BehaviorLevels.Newest;
 

@@ -23,7 +23,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     private readonly Dictionary<RaftId, string> _movedTo = [];
     private readonly SortedDictionary<RaftId, NodePlace> _hearsay = [];
     private readonly Dictionary<string, (Greeting Greeting, long AtMs)> _wiped = new(StringComparer.Ordinal);
-    private readonly string[] _peerNames = [.. node.Options.Peers.Select(static peer => peer.Name).Order(StringComparer.Ordinal)];
+    private volatile string[] _peerNames = [.. node.Options.Peers.Select(static peer => peer.Name).Order(StringComparer.Ordinal)];
 
     private int _changes;
     private volatile string? _foreign;
@@ -112,8 +112,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             return _wiped.TryGetValue(name, out (Greeting, long AtMs) wiped) && node.Clock.MonotonicMs - wiped.AtMs < WipedFreshMs;
     }
 
-    /// <summary>The configured members, sorted. A cluster is formed only if all nodes are configured with the same ones.</summary>
-    public IReadOnlyList<string> PeerNames => _peerNames;
+    /// <summary>The founders, configured or chosen from discovery, sorted. A cluster forms only if all name the same ones.</summary>
+    public IReadOnlyList<string> PeerNames { get => _peerNames; set => _peerNames = [.. value]; }
 
     /// <summary>This node's current greeting.</summary>
     public Greeting Own(string? refusal = null)

@@ -40,6 +40,13 @@ internal sealed class PeerDialler(
             return Refuse(
                 $"WipedNode: node '{answer.Name}' at {peer.Address} is known with the RaftId {peer.Id}, and answers with {answer.Node}.");
 
+        // An open stream keeps its first answer, so a founder is dialled again until the answer contains its choice.
+        if (node.Options.UsesDiscovery && node.Identity.ClusterGuid is null && answer is { Cluster: null, PeerNames.Count: 0 })
+        {
+            peer.IsMissed("it hasn't chosen the founders yet; its own log says why.");
+            return false;
+        }
+
         peer.Id = answer.Node;
         if (lane == Lane.Control)
         {

@@ -18,6 +18,7 @@ internal sealed class PeerUpkeep(
     ClusterView view,
     PeerRegistry peers,
     Handshake handshake,
+    PeerSearch search,
     SupervisorQueue supervisor,
     DiskSpace space,
     IFrameRouter router,
@@ -33,7 +34,11 @@ internal sealed class PeerUpkeep(
     public void Look()
     {
         SystemState cluster = view.State;
-        if (!ReferenceEquals(cluster, _seen) || handshake.Changes != _seenChanges || _seenElsewhere.Count > 0 || !AreAllConnected())
+        if (search.Look(cluster)
+            || !ReferenceEquals(cluster, _seen)
+            || handshake.Changes != _seenChanges
+            || _seenElsewhere.Count > 0
+            || !AreAllConnected())
             Follow(cluster);
     }
 
@@ -56,6 +61,7 @@ internal sealed class PeerUpkeep(
     /// <summary>Closes all streams.</summary>
     public void Close()
     {
+        search.Close();
         foreach (Peer peer in peers.All)
             peer.Dispose();
     }
@@ -104,18 +110,28 @@ internal sealed class PeerUpkeep(
     }
 
     /// <summary>
-    /// Members that don't answer at their recorded address, with the addresses that the configuration, their own last greeting and other
-    /// members name. If a whole cluster has moved, no leader can record the new addresses before they are dialled.
+    /// Members that don't answer at their recorded address, with the addresses that the configuration, their own last greeting, other
+    /// members and discovery name. If a whole cluster has moved, no leader can record the new addresses before they are dialled.
     /// </summary>
     private List<(string Name, string Address, RaftId Id)> Elsewhere(SystemState cluster)
     {
-        var elsewhere = new List<(string, string, RaftId)>();
+        var elsewhere = new List<(string Name, string Address, RaftId Id)>();
         List<NodePlace> hearsay = handshake.Hearsay;
         // The cluster that a newcomer is to join may contain none of its configured peers.
         if (cluster.Members.IsEmpty)
+        {
             elsewhere.AddRange(hearsay
                 .Where(place => place.Name != node.Options.Name && node.Options.Peers.All(peer => peer.Name != place.Name))
                 .Select(static place => (place.Name, place.Address, place.Node)));
+            foreach ((Greeting found, string address) in search.Found)
+            {
+                bool isFounder = node.Options.Peers.Count == 0 && handshake.PeerNames.Contains(found.Name);
+                bool isDialled = elsewhere.Concat(Configured()).Any(other => other.Name == found.Name && other.Address == address);
+                if ((isFounder || found.Cluster is not null) && !isDialled)
+                    elsewhere.Add((found.Name, address, found.Node));
+            }
+        }
+
         foreach (Member member in cluster.Members.Values)
         {
             if (member.Id == node.Identity.RaftId
@@ -127,6 +143,7 @@ internal sealed class PeerUpkeep(
             elsewhere.AddRange(configured
                 .Append(told)
                 .Concat(hearsay.Where(place => place.Node == member.Id).Select(static place => place.Address))
+                .Concat(search.Found.Where(found => found.Node.Node == member.Id).Select(static found => found.Address))
                 .OfType<string>()
                 .Distinct()
                 .Where(address => address != member.PeerAddress)

@@ -9,8 +9,13 @@ namespace ReplicatedState.Runtime.Peers;
 
 /// <summary>Answers the streams that other nodes open to this one. Runs on transport threads.</summary>
 internal sealed class StreamReceiver(
-    NodeContext node, ClusterView view, PeerRegistry peers, Handshake handshake, SupervisorQueue supervisor, IFrameRouter router)
-    : ITransportReceiver
+    NodeContext node,
+    ClusterView view,
+    PeerRegistry peers,
+    Handshake handshake,
+    AddressBook book,
+    SupervisorQueue supervisor,
+    IFrameRouter router) : ITransportReceiver
 {
     /// <inheritdoc/>
     public bool OnHello(Lane lane, ReadOnlySequence<byte> hello, IBufferWriter<byte> welcome, out IFrameSink? sink) =>
@@ -27,6 +32,14 @@ internal sealed class StreamReceiver(
         try
         {
             Greeting greeting = Greeting.Read(FrameKind.Hello, hello);
+            book.Meet(greeting, proof);
+            if (greeting.Refusal is not null)
+            {
+                // An AddressProbe only asks who is here.
+                handshake.Own(greeting.Refusal).Write(FrameKind.Welcome, welcome);
+                return false;
+            }
+
             (from, name) = (greeting.Node, greeting.Name);
             refusal = node.IsStopped ? node.StopSentence : handshake.Judge(greeting, proof);
             if (refusal is null)

@@ -38,6 +38,9 @@ public interface IPeerLink : IDisposable
 /// <summary>Greets another node when the transport opens a stream to it, and handles the answer. Called on a transport thread.</summary>
 public interface IPeerDialler
 {
+    /// <summary>Whether the dialler only asks who answers, and refuses every stream. The control lane is enough for that.</summary>
+    bool IsProbe => false;
+
     /// <summary>Writes the greeting, the first message of the stream.</summary>
     void WriteHello(Lane lane, IBufferWriter<byte> into);
 

@@ -83,6 +83,8 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
             || network.IsCut(from.Address, address)
             || network.IsCut(address, from.Address))
         {
+            if (dialler.IsProbe)
+                dialler.OnNotOpened(lane, "nothing answers");
             network.At(network.NowUs + RedialUs, Dial);
             return;
         }

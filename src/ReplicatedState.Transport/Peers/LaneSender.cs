@@ -278,7 +278,7 @@ internal sealed partial class LaneSender : IDisposable
     }
 
     /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
-    private LogLevel Level => _lane == Lane.Control ? LogLevel.Information : LogLevel.Debug;
+    private LogLevel Level => _lane == Lane.Control && !_dialler.IsProbe ? LogLevel.Information : LogLevel.Debug;
 
     [LoggerMessage(EventId = 60, Message = "The {Lane} lane to {Address} is up ({Transport}).")]
     private static partial void LogUp(ILogger logger, LogLevel level, Lane lane, string address, string transport);

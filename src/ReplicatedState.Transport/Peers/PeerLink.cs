@@ -19,7 +19,7 @@ internal sealed class PeerLink : IPeerLink
         NodeDialler control = Node();
         _nodes = [control, options.EnableMultiplexing ? control : Node(), Node()];
         _lanes = [.. _nodes.Select((node, lane) => new LaneSender((Lane)lane, address, node, dialler, options, logger))];
-        foreach (LaneSender lane in _lanes)
+        foreach (LaneSender lane in dialler.IsProbe ? [_lanes[(int)Lane.Control]] : _lanes)
             lane.Start();
 
         NodeDialler Node() => new(address, options.Connections, logger);

@@ -110,16 +110,15 @@ public sealed class ConsensusConfigurationReaderTests
     [InlineData("security:enable_tls", "true", "security.cert_file is missing")]
     [InlineData("security:enable_encryption", "true", "security.encryption_key is missing")]
     [InlineData("admin_api:enable_auth", "true", "set admin_api.api_key")]
-    [InlineData("discovery:type", "consul", "in the list 'peers' only")]
+    [InlineData("discovery:auto_join", "true", "never changes the members")]
     [InlineData("storage:type", "postgres", "needs storage.postgres_options.connection_string")]
     [InlineData("transport:type", "udp", "use grpc or tcp")]
     public void Keys_of_missing_security_or_infrastructure_features_are_refused(string key, string value, string sentence) =>
         Configured.From(Values(($"consensus:{key}", value))).RefusedWith(sentence);
 
     [Theory]
-    [InlineData("discovery:enable_watch", "true")]
+    [InlineData("discovery:endpoints", "consul:8500")]
     [InlineData("storage:bolt_options:no_grow_sync", "true")]
-    [InlineData("discovery:ttl", "5m")]
     [InlineData("storage:type", "badger")]
     public void Keys_without_an_effect_are_accepted_with_a_warning(string key, string value) =>
         Assert.Single(Configured.From(Values(($"consensus:{key}", value))).Accepted().Report.Warnings);

@@ -29,7 +29,7 @@ public sealed class ExampleFileTests
     }
 
     [Fact]
-    public void Where_peers_are_listed_the_planned_discovery_gets_a_warning()
+    public void A_file_with_peers_and_discovery_is_accepted()
     {
         Configured configured = Load("distributed").Accepted();
         SecuritySection security = configured.Options.Security;
@@ -37,10 +37,8 @@ public sealed class ExampleFileTests
             (true, "/etc/certs/node.crt", "/etc/certs/node.key", "/etc/certs/ca.crt"),
             (security.EnableMtls, security.CertFile, security.KeyFile, security.CaFile));
         Assert.Equal(["10.0.1.10", "10.0.1.11", "10.0.1.12"], configured.Options.Peers.Select(static peer => peer.Address));
-        Assert.Contains(
-            configured.Report.Warnings,
-            static warning => warning.StartsWith("discovery.type: 'consul' isn't used in this version", StringComparison.Ordinal));
-        Assert.Contains(configured.Report.Warnings, static warning => warning.StartsWith("discovery.endpoints", StringComparison.Ordinal));
+        Assert.Equal("consul", configured.Options.Discovery.Type);
+        Assert.Equal(["consul.service.consul:8500"], configured.Options.Discovery.Endpoints);
     }
 
     [Fact]

@@ -32,6 +32,8 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
 
     public string Instance { get; init; } = "stock";
 
+    public INodeDiscovery? Discovery { get; set; }
+
     public TroubledComputer Computer { get; } = new();
 
     public RecordedWarnings Log { get; } = new(LogLevel.Information);
@@ -54,6 +56,8 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
         builder.Configuration["urls"] = $"http://{HttpAddress}";
         builder.Configuration.AddInMemoryCollection(Keys.Select(static key => KeyValuePair.Create(PathOf(key.Key), (string?)key.Value)));
         builder.Services.AddSingleton<IClock>(Computer).AddSingleton<IDisk>(Computer);
+        if (Discovery is not null)
+            builder.Services.AddSingleton(Discovery);
         ReplicatedStateBuilder node = builder.AddReplicatedState();
         _ = isFaulty ? node.AddStateMachine<FaultyStock>(Instance) : node.AddStateMachine<Stock>(Instance);
         _app = builder.Build();

@@ -1,0 +1,92 @@
+using System.Text.Json.Nodes;
+using ReplicatedState.AspNetCore.Configuration;
+
+namespace ReplicatedState.AspNetCore.Discovery;
+
+/// <summary>
+/// Registers each node with a Consul agent, as an instance of a service. Its TTL check passes while the process runs, ready or not.
+/// </summary>
+internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery, IDisposable
+{
+    private readonly ProviderClient _client = new(options, "X-Consul-Token", () => ProviderClient.TokenOf(options));
+    private ulong _index;
+    private bool _isRegistered;
+
+    private string Instances => PathOf($"health/service/{options.ServiceName}?passing=true");
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage answer =
+            await _client.SendAsync(HttpMethod.Get, Instances, null, isWatch: false, cancellationToken).ConfigureAwait(false);
+        // The index is taken as it comes, because it may go backwards. A query with 0 wouldn't block.
+        _index = answer.Headers.TryGetValues("X-Consul-Index", out IEnumerable<string>? values)
+            && ulong.TryParse(values.First(), out ulong index)
+            ? Math.Max(1, index)
+            : throw new InvalidDataException("the answer isn't Consul's: check discovery.endpoints");
+        return [.. ProviderClient.Items(await ProviderClient.ReadAsync(answer, cancellationToken).ConfigureAwait(false)).Select(AddressOf)];
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> WaitForChangeAsync(CancellationToken cancellationToken)
+    {
+        // The wait ends on the server, which logs a cancelled query as an error. Consul adds up to a sixteenth.
+        string path = $"{Instances}&index={_index}&wait={(long)(options.RefreshInterval.TotalMilliseconds * 0.9)}ms";
+        (await _client.SendAsync(HttpMethod.Get, path, null, isWatch: true, cancellationToken).ConfigureAwait(false)).Dispose();
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public async Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken)
+    {
+        if (_isRegistered)
+        {
+            try
+            {
+                await PutAsync($"check/pass/service:{IdOf(nodeId)}", null, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (HttpRequestException refusal) when (refusal.StatusCode is not null)
+            {
+                _isRegistered = false; // the agent has lost the service, or is another agent
+            }
+        }
+
+        var place = new Uri($"http://{address}");
+        string ttl = $"{(long)options.Ttl.TotalMilliseconds}ms";
+        var service = new JsonObject
+        {
+            ["ID"] = IdOf(nodeId),
+            ["Name"] = options.ServiceName,
+            ["Address"] = place.IdnHost,
+            ["Port"] = place.Port,
+            ["Check"] = new JsonObject { ["TTL"] = ttl, ["Status"] = "passing", ["DeregisterCriticalServiceAfter"] = "10m" },
+        };
+        await PutAsync("service/register", service, cancellationToken).ConfigureAwait(false);
+        // An agent may keep the critical status that the node's last process left.
+        await PutAsync($"check/pass/service:{IdOf(nodeId)}", null, cancellationToken).ConfigureAwait(false);
+        _isRegistered = true;
+    }
+
+    /// <inheritdoc/>
+    public Task DeregisterAsync(string nodeId, CancellationToken cancellationToken) =>
+        PutAsync($"service/deregister/{IdOf(nodeId)}", null, cancellationToken);
+
+    /// <inheritdoc/>
+    public void Dispose() => _client.Dispose();
+
+    /// <summary>A service without an address of its own has that of its agent's node.</summary>
+    private static string AddressOf(JsonNode instance) => NodeAddresses.HostAndPort(
+        (string?)instance["Service"]?["Address"] is { Length: > 0 } host ? host : (string?)instance["Node"]?["Address"] ?? "",
+        (int?)instance["Service"]?["Port"] ?? 0);
+
+    private string IdOf(string nodeId) => $"{options.ServiceName}-{nodeId}";
+
+    private Task<JsonNode> PutAsync(string path, JsonNode? body, CancellationToken cancellation) =>
+        _client.CallAsync(HttpMethod.Put, PathOf($"agent/{path}"), body, cancellation);
+
+    /// <summary>Only Consul Enterprise accepts a namespace.</summary>
+    private string PathOf(string path) => options.NamespaceOrDefault == "default"
+        ? $"v1/{path}"
+        : $"v1/{path}{(path.Contains('?') ? '&' : '?')}ns={Uri.EscapeDataString(options.Namespace)}";
+}

@@ -1,0 +1,163 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Polly;
+using Polly.Retry;
+using Polly.Timeout;
+using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Peers;
+
+namespace ReplicatedState.AspNetCore.Discovery;
+
+/// <summary>Calls a provider: keeps the node registered and its address book current. No failure of the provider gets past it.</summary>
+internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoverySection options, TimeProvider time, ILogger logger)
+{
+    /// <summary>Each address costs a connection, and a longer list is most likely that of another service.</summary>
+    private const int AddressesMax = 256;
+
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
+
+    /// <summary>Short, because the node transfers its leadership afterwards, and a registration expires anyway.</summary>
+    private static readonly TimeSpan DeregisterTimeout = TimeSpan.FromSeconds(2);
+
+    private readonly ConcurrentDictionary<string, string> _failures = new();
+
+    public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
+    {
+        ResiliencePipeline retries = Retries(failure => Failed("registration", failure), stop);
+        while (true)
+        {
+            await retries.ExecuteAsync(limit => new ValueTask(provider.RegisterAsync(nodeId, address, limit).WaitAsync(limit)), stop)
+                .ConfigureAwait(false);
+            Succeeded("registration");
+            await Task.Delay(options.Ttl / 3, time, stop).ConfigureAwait(false);
+        }
+    }
+
+    public async Task KeepListingAsync(AddressBook book, CancellationToken stop)
+    {
+        ResiliencePipeline retries = Retries(failure => book.Fail(Failed("look-up", failure)), stop);
+        while (true)
+        {
+            if (book.Replace(await retries.ExecuteAsync(FindAsync, stop).ConfigureAwait(false)))
+                LogListed(options.Type, book.Listed);
+            Succeeded("look-up");
+            using var due = new CancellationTokenSource(options.RefreshInterval, time);
+            using CancellationTokenRegistration stopping = stop.Register(due.Cancel);
+            if (!options.EnableWatch || !await TryWatchAsync(due.Token).ConfigureAwait(false))
+            {
+                do
+                    await Task.Delay(UrgentInterval, time, due.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                while (!book.IsNeeded && !due.IsCancellationRequested);
+            }
+
+            await Task.Delay(Pause, time, stop).ConfigureAwait(false); // a watch may return at once, again and again
+        }
+    }
+
+    public async Task DeregisterAsync(string nodeId)
+    {
+        using var limit = new CancellationTokenSource(DeregisterTimeout, time);
+        try
+        {
+            await provider.DeregisterAsync(nodeId, limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Failed("deregistration", failure);
+        }
+    }
+
+    private async ValueTask<string[]> FindAsync(CancellationToken limit)
+    {
+        IReadOnlyList<string> listed = await provider.FindAsync(limit).WaitAsync(limit).ConfigureAwait(false);
+        if (listed.Count > AddressesMax)
+            throw new InvalidDataException($"it lists {listed.Count} addresses, more than {AddressesMax}: check discovery.service_name");
+        ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(IsAddress);
+        if (entries[false].FirstOrDefault() is { } invalid && IsNews("entry", invalid))
+            LogIgnored(options.Type, invalid);
+        return [.. entries[true]];
+    }
+
+    private static bool IsAddress(string entry) =>
+        NodeOptions.IsAddress(entry) && !entry.AsSpan().ContainsAny("/\\@?#") && Uri.TryCreate($"http://{entry}", UriKind.Absolute, out _);
+
+    private async Task<bool> TryWatchAsync(CancellationToken due)
+    {
+        try
+        {
+            bool watches = await provider.WaitForChangeAsync(due).WaitAsync(due).ConfigureAwait(false);
+            Succeeded("watch");
+            return watches;
+        }
+        catch (Exception) when (due.IsCancellationRequested)
+        {
+            Succeeded("watch");
+            return true;
+        }
+        catch (Exception failure)
+        {
+            Failed("watch", failure);
+            return false;
+        }
+    }
+
+    private ResiliencePipeline Retries(Action<Exception> onFailure, CancellationToken stop) =>
+        new ResiliencePipelineBuilder { TimeProvider = time }
+            .AddRetry(new RetryStrategyOptions
+            {
+                // Also a cancellation within the provider, such as the timeout of its HttpClient.
+                ShouldHandle = attempt => ValueTask.FromResult(attempt.Outcome.Exception is not null && !stop.IsCancellationRequested),
+                MaxRetryAttempts = int.MaxValue,
+                BackoffType = DelayBackoffType.Exponential,
+                UseJitter = true,
+                Delay = Pause,
+                MaxDelay = RetryDelayMax,
+                OnRetry = attempt =>
+                {
+                    onFailure(attempt.Outcome.Exception!);
+                    return ValueTask.CompletedTask;
+                },
+            })
+            .AddTimeout(options.Timeout)
+            .Build();
+
+    private string Failed(string call, Exception failure)
+    {
+        string reason = failure is TimeoutRejectedException or OperationCanceledException
+            ? "the provider didn't answer in time"
+            : failure.Message.TrimEnd('.');
+        if (IsNews(call, reason))
+            LogFailed(options.Type, call, reason);
+        return reason;
+    }
+
+    private bool IsNews(string call, string reason)
+    {
+        bool isNews = _failures.GetValueOrDefault(call) != reason;
+        _failures[call] = reason;
+        return isNews;
+    }
+
+    private void Succeeded(string call)
+    {
+        if (_failures.TryRemove(call, out _))
+            LogRecovered(options.Type, call);
+    }
+
+    [LoggerMessage(300, LogLevel.Information, "Discovery ({Provider}) lists [{Addresses}].")]
+    private partial void LogListed(string provider, IReadOnlyList<string> addresses);
+
+    [LoggerMessage(
+        301,
+        LogLevel.Warning,
+        "Discovery ({Provider}): the {Call} failed: {Reason}. Known members stay connected. Check the provider and the keys discovery.*.")]
+    private partial void LogFailed(string provider, string call, string reason);
+
+    [LoggerMessage(302, LogLevel.Information, "Discovery ({Provider}): the {Call} works again.")]
+    private partial void LogRecovered(string provider, string call);
+
+    [LoggerMessage(303, LogLevel.Warning, "Discovery ({Provider}) lists '{Entry}', which is no host:port. Correct or remove the entry.")]
+    private partial void LogIgnored(string provider, string entry);
+}

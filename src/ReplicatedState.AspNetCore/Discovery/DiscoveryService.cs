@@ -1,0 +1,47 @@
+using System.Globalization;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.AspNetCore.Discovery;
+
+/// <summary>Runs the configured provider as long as the application runs.</summary>
+internal sealed class DiscoveryService(
+    NodeConfiguration configuration, ReplicatedNode node, ILogger<DiscoveryService> logger, INodeDiscovery? custom = null)
+    : BackgroundService
+{
+    private readonly DiscoverySection _options = configuration.Options.Discovery;
+
+    /// <inheritdoc/>
+    public override Task StartAsync(CancellationToken cancellationToken)
+    {
+        if (_options.Type == "custom" && custom is null)
+            throw new InvalidConfigurationException(
+                "discovery.type is 'custom', and the application has no provider: "
+                + "call builder.Services.AddSingleton<INodeDiscovery, YourProvider>().");
+        return _options.IsOn ? base.StartAsync(cancellationToken) : Task.CompletedTask;
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        string address = configuration.Addresses.AdvertisedPeer;
+        int port = int.Parse(address.AsSpan(address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
+        INodeDiscovery? builtIn = _options.Type switch
+        {
+            "dns" => new DnsDiscovery(_options, port),
+            "etcd" => new EtcdDiscovery(_options),
+            "consul" => new ConsulDiscovery(_options),
+            "kubernetes" => new KubernetesDiscovery(_options, port, ServiceAccount.OfThisPod()),
+            _ => null,
+        };
+        using var owned = builtIn as IDisposable;
+        var loops = new DiscoveryLoops(builtIn ?? custom!, _options, TimeProvider.System, logger);
+        await Task.WhenAll(
+                loops.KeepRegisteredAsync(configuration.NodeName, address, stoppingToken),
+                loops.KeepListingAsync(node.RunningParts.Addresses, stoppingToken))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // they end only by cancellation
+        await loops.DeregisterAsync(configuration.NodeName).ConfigureAwait(false);
+    }
+}

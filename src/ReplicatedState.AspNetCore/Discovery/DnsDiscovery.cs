@@ -1,0 +1,82 @@
+using System.Net;
+using DnsClient;
+using DnsClient.Protocol;
+using ReplicatedState.AspNetCore.Configuration;
+
+namespace ReplicatedState.AspNetCore.Discovery;
+
+/// <summary>Finds nodes by SRV records if the name begins with an underscore (RFC 2782), otherwise by A and AAAA records.</summary>
+/// <param name="options">The name and the name servers.</param>
+/// <param name="port">The port of all nodes, for records that name none.</param>
+internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDiscovery
+{
+    private LookupClient? _client;
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
+    {
+        if (!options.ServiceName.StartsWith('_'))
+        {
+            // The system's resolver also knows the search domains and the hosts file.
+            IPAddress[] hosts = options.Endpoints.Count == 0
+                ? await Dns.GetHostAddressesAsync(options.ServiceName, cancellationToken).ConfigureAwait(false)
+                : await ResolveAsync(options.ServiceName, cancellationToken).ConfigureAwait(false);
+            return [.. hosts.Select(host => NodeAddresses.HostAndPort(host.ToString(), port))];
+        }
+
+        IDnsQueryResponse services = await QueryAsync(options.ServiceName, QueryType.SRV, cancellationToken).ConfigureAwait(false);
+        ThrowIfFailed(options.ServiceName, services);
+        var found = new List<string>();
+        foreach (SrvRecord service in services.Answers.SrvRecords().Where(static service => service.Target.Value != "."))
+        {
+            IPAddress[] hosts = await ResolveAsync(service.Target, cancellationToken).ConfigureAwait(false);
+            // A target without an address stays in the list, as a node that doesn't answer.
+            found.AddRange(hosts
+                .Select(static host => host.ToString())
+                .DefaultIfEmpty(service.Target.Value.TrimEnd('.'))
+                .Select(host => NodeAddresses.HostAndPort(host, service.Port)));
+        }
+
+        return found;
+    }
+
+    private async Task<IPAddress[]> ResolveAsync(string name, CancellationToken cancellation)
+    {
+        IDnsQueryResponse[] answers = await Task
+            .WhenAll(QueryAsync(name, QueryType.A, cancellation), QueryAsync(name, QueryType.AAAA, cancellation))
+            .ConfigureAwait(false);
+        IPAddress[] hosts = [.. answers.SelectMany(static answer => answer.Answers.OfType<AddressRecord>()).Select(static a => a.Address)];
+        // Some servers refuse the family for which they have no record.
+        if (hosts.Length == 0)
+            Array.ForEach(answers, answer => ThrowIfFailed(name, answer));
+        return hosts;
+    }
+
+    private async Task<IDnsQueryResponse> QueryAsync(string name, QueryType type, CancellationToken cancellation)
+    {
+        try
+        {
+            return await (_client ??= CreateClient()).QueryAsync(name, type, QueryClass.IN, cancellation).ConfigureAwait(false);
+        }
+        catch (DnsResponseException failure)
+        {
+            // Its own message contains the query's id, so each retry would be logged as a new failure.
+            throw new IOException($"no name server answers for {name} ({failure.Code})", failure);
+        }
+    }
+
+    private LookupClient CreateClient()
+    {
+        IPEndPoint[] servers = [.. options.Endpoints.Select(static endpoint => DiscoveryRules.NameServerOf(endpoint)!)];
+        LookupClientOptions lookup = servers.Length == 0 ? new() : new(servers) { AutoResolveNameServers = false };
+        // A silent server must leave time for the next one.
+        (lookup.UseCache, lookup.Retries, lookup.Timeout) = (false, 0, options.Timeout / 5);
+        return new LookupClient(lookup);
+    }
+
+    private static void ThrowIfFailed(string name, IDnsQueryResponse answer)
+    {
+        if (answer.HasError && answer.Header.ResponseCode != DnsHeaderResponseCode.NotExistentDomain)
+            throw new IOException($"the name server answers '{answer.ErrorMessage}' for {name}");
+    }
+}

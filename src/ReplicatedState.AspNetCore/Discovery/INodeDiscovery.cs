@@ -1,0 +1,32 @@
+namespace ReplicatedState.AspNetCore;
+
+/// <summary>
+/// Lists the addresses of a cluster's nodes. To use your own provider, register it as a singleton and set <c>discovery.type</c> to
+/// <c>custom</c>. Only <see cref="FindAsync"/> is required.
+/// </summary>
+/// <remarks>
+/// The node logs exceptions and retries. It calls <see cref="FindAsync"/> and <see cref="WaitForChangeAsync"/> in turn;
+/// <see cref="RegisterAsync"/> may run at the same time as either.
+/// </remarks>
+public interface INodeDiscovery
+{
+    /// <summary>Returns <c>host:port</c> of all nodes, including this one and those that aren't ready.</summary>
+    /// <param name="cancellationToken">Cancelled after <c>discovery.timeout</c>.</param>
+    Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken);
+
+    /// <summary>Waits until the last result of <see cref="FindAsync"/> may have changed.</summary>
+    /// <param name="cancellationToken">Cancelled after <c>discovery.refresh_interval</c>.</param>
+    /// <returns>True after a change. False, at once, if the provider can't watch; the node then polls.</returns>
+    Task<bool> WaitForChangeAsync(CancellationToken cancellationToken) => Task.FromResult(false);
+
+    /// <summary>Registers this node, or renews its registration: at the start, and after each third of <c>discovery.ttl</c>.</summary>
+    /// <param name="nodeId">The node's name.</param>
+    /// <param name="address">Its advertised address, <c>host:port</c>.</param>
+    /// <param name="cancellationToken">Cancelled after <c>discovery.timeout</c>.</param>
+    Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Removes this node's registration when the node stops. It isn't retried.</summary>
+    /// <param name="nodeId">The node's name.</param>
+    /// <param name="cancellationToken">Cancelled after two seconds.</param>
+    Task DeregisterAsync(string nodeId, CancellationToken cancellationToken) => Task.CompletedTask;
+}

@@ -1,0 +1,64 @@
+using ReplicatedState.AspNetCore.Tests.Observability;
+
+namespace ReplicatedState.AspNetCore.Tests.Discovery;
+
+public sealed class CustomDiscoveryTests
+{
+    [SkippableFact]
+    public async Task A_cluster_forms_by_a_provider_of_one_method_that_first_throws_cancels_and_hangs()
+    {
+        await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));
+        foreach (ObservedNode node in trio.Nodes)
+            node.Discovery = new Unreliable([.. DiscoveredTrio.Hosts.Select(host => $"{host}:{trio.Port}\n"), "no address"]);
+        await trio.StartAsync();
+        await trio.AssertOneClusterAsync();
+        await trio.LogsAsync("the look-up failed: the inventory is closed");
+        await trio.LogsAsync("the look-up works again");
+        await trio.LogsAsync("'no address', which is no host:port");
+    }
+
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_provider_is_polled_if_its_watch_fails_or_is_turned_off(bool watches)
+    {
+        await using var trio = new DiscoveredTrio("custom", "", ("enable_watch", $"{watches}"));
+        var provider = new Unwatchable();
+        trio.Nodes[0].Discovery = provider;
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+        await trio.HoldsAsync("a second look-up", () => provider.Lookups > 1);
+        Assert.Equal(watches, provider.WasWatched);
+    }
+
+    private sealed class Unreliable(IReadOnlyList<string> addresses) : INodeDiscovery
+    {
+        private int _calls;
+
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => ++_calls switch
+        {
+            1 => throw new InvalidOperationException("the inventory is closed"),
+            2 => throw new TaskCanceledException(),
+            3 => new TaskCompletionSource<IReadOnlyList<string>>().Task,
+            _ => Task.FromResult(addresses),
+        };
+    }
+
+    private sealed class Unwatchable : INodeDiscovery
+    {
+        public int Lookups { get; private set; }
+
+        public bool WasWatched { get; private set; }
+
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
+        {
+            Lookups++;
+            return Task.FromResult<IReadOnlyList<string>>([]);
+        }
+
+        public Task<bool> WaitForChangeAsync(CancellationToken cancellationToken)
+        {
+            WasWatched = true;
+            throw new IOException("forbidden");
+        }
+    }
+}

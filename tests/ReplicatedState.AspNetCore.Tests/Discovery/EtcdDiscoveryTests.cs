@@ -1,0 +1,106 @@
+using System.Text.Json.Nodes;
+using ReplicatedState.AspNetCore.Discovery;
+using ReplicatedState.AspNetCore.Tests.Security;
+using ReplicatedState.Integration;
+using ReplicatedState.Integration.Nodes;
+
+namespace ReplicatedState.AspNetCore.Tests.Discovery;
+
+/// <summary>Against etcd.</summary>
+public sealed class EtcdDiscoveryTests : IDisposable
+{
+    private readonly string _data = Directory.CreateTempSubdirectory("etcd-").FullName;
+    private readonly DiscoverySection _options = new() { Type = "etcd", Endpoints = { $"127.0.0.1:{Ports.Take()}" } };
+
+    [SkippableFact]
+    public async Task A_cluster_forms_past_a_dead_endpoint_deregisters_and_restarts_while_etcd_is_down()
+    {
+        await using var trio = new DiscoveredTrio("etcd", $"127.0.0.1:{Ports.Take()}, {_options.Endpoints[0]}", ("ttl", "1h"));
+        await using (await ServeAsync())
+        {
+            await trio.StartAsync();
+            await trio.AssertOneClusterAsync();
+            await trio.StopAsync();
+            using var reader = new EtcdDiscovery(_options);
+            await trio.Nodes[0].HoldsAsync("no key", async () => (await reader.FindAsync(default)).Count == 0);
+        }
+
+        await trio.StartAsync();
+        await trio.AssertOneClusterAsync(before: 1);
+    }
+
+    [SkippableFact]
+    public async Task An_expired_lease_is_replaced_and_an_old_process_does_not_deregister_its_successor()
+    {
+        using var authority = new TestAuthority();
+        string certificate = authority.Issue("etcd.pem", ["etcd"]);
+        (_options.CaFile, _options.CertFile) = (authority.CaFile, authority.Issue("node.pem", ["n1"]));
+        await using ChildProcess etcd = await ServeAsync(
+            $"--cert-file={certificate}", $"--key-file={certificate}", $"--trusted-ca-file={authority.CaFile}", "--client-cert-auth");
+        using EtcdDiscovery old = new(_options), successor = new(_options);
+        _options.Ttl = TimeSpan.FromSeconds(2);
+        await old.RegisterAsync("n1", "old:1", default);
+        while ((await old.FindAsync(default)).Count > 0)
+            await old.WaitForChangeAsync(default).WaitAsync(Eventually.Patience);
+
+        _options.Ttl = TimeSpan.FromHours(1);
+        await old.RegisterAsync("n1", "old:1", default);
+        await old.RegisterAsync("n1", "old:1", default);
+        Assert.Equal(["old:1"], await old.FindAsync(default));
+        Assert.Single((await PostAsync("lease/leases", "{}"))["leases"]!.AsArray());
+        await successor.RegisterAsync("n1", "new:1", default);
+        await old.DeregisterAsync("n1", default);
+        Assert.Equal(["new:1"], await successor.FindAsync(default));
+    }
+
+    [SkippableFact]
+    public async Task A_user_signs_in_and_does_so_again_when_the_token_has_become_invalid()
+    {
+        await using ChildProcess etcd = await ServeAsync("--bcrypt-cost=4");
+        const string Root = """{ "name": "root", "password": "secret" }""";
+        await PostAsync("auth/user/add", Root);
+        await PostAsync("auth/user/grant", """{ "user": "root", "role": "root" }""");
+        await PostAsync("auth/enable", "{}");
+        using var provider = new EtcdDiscovery(_options);
+        await Assert.ThrowsAsync<HttpRequestException>(() => provider.FindAsync(default));
+
+        (_options.Username, _options.Password) = ("root", "secret");
+        Assert.Empty(await provider.FindAsync(default));
+        await PostAsync("auth/user/changepw", Root, (string)(await PostAsync("auth/authenticate", Root))["token"]!);
+        await provider.RegisterAsync("n1", "n1:1", default);
+        Assert.True(await provider.WaitForChangeAsync(default).WaitAsync(Eventually.Patience));
+        Assert.Equal(["n1:1"], await provider.FindAsync(default));
+    }
+
+    public void Dispose() => Directory.Delete(_data, recursive: true);
+
+    private async Task<JsonNode> PostAsync(string method, string json, string token = "")
+    {
+        using var client = new ProviderClient(_options, "Authorization", () => token);
+        return await client.CallAsync(HttpMethod.Post, $"v3/{method}", JsonNode.Parse(json), default).WaitAsync(Eventually.Patience);
+    }
+
+    private async Task<ChildProcess> ServeAsync(params string[] more)
+    {
+        ChildProcess.Require("etcd");
+        string url = $"{(_options.CaFile.Length > 0 ? "https" : "http")}://{_options.Endpoints[0]}";
+        string peer = $"http://127.0.0.1:{Ports.Take()}";
+        var etcd = new ChildProcess("etcd", _data, [
+            $"--listen-client-urls={url}", $"--advertise-client-urls={url}", $"--listen-peer-urls={peer}",
+            $"--initial-advertise-peer-urls={peer}", $"--initial-cluster=default={peer}", .. more]);
+        try
+        {
+            Exception? failure = null;
+            await Eventually.HoldsAsync(
+                "etcd",
+                async () => (failure = await Record.ExceptionAsync(() => PostAsync("lease/leases", "{}"))) is null,
+                () => $"{failure}\n{etcd.Output}");
+            return etcd;
+        }
+        catch
+        {
+            await etcd.DisposeAsync();
+            throw;
+        }
+    }
+}
