@@ -11,6 +11,7 @@ internal sealed class MetricFamily(Instrument instrument)
 {
     private readonly ConcurrentDictionary<(string?, string?), Series> _series = new();
     private readonly double[] _bounds = [.. (instrument as Histogram<double>)?.Advice?.HistogramBucketBoundaries ?? []];
+    private Series? _recent;
 
     public Instrument Instrument => instrument;
 
@@ -24,8 +25,10 @@ internal sealed class MetricFamily(Instrument instrument)
     public void Add(double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         (string?, string?) key = (tags.Length > 0 ? (string?)tags[0].Value : null, tags.Length > 1 ? (string?)tags[1].Value : null);
-        if (!_series.TryGetValue(key, out Series? series))
-            series = _series.GetOrAdd(key, new Series(LabelsOf(tags), _bounds.Length + 1));
+        // Calls come in runs of one kind, and comparing two references costs less than hashing two strings.
+        Series? series = _recent;
+        if (series is null || series.Key != key)
+            _recent = series = _series.GetValueOrDefault(key) ?? _series.GetOrAdd(key, new Series(key, LabelsOf(tags), _bounds.Length + 1));
         int bucket = 0;
         while (bucket < _bounds.Length && value > _bounds[bucket])
             bucket++;
@@ -36,7 +39,11 @@ internal sealed class MetricFamily(Instrument instrument)
         }
     }
 
-    public void Clear() => _series.Clear();
+    public void Clear()
+    {
+        _series.Clear();
+        _recent = null;
+    }
 
     public void WriteTo(StringBuilder text, string prefix)
     {
@@ -79,8 +86,10 @@ internal sealed class MetricFamily(Instrument instrument)
     private static StringBuilder Escape(string? value) =>
         new StringBuilder(value).Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n");
 
-    private sealed class Series(string labels, int buckets)
+    private sealed class Series((string?, string?) key, string labels, int buckets)
     {
+        public (string?, string?) Key => key;
+
         public Lock Gate { get; } = new();
 
         public string Labels => labels;

@@ -7,14 +7,10 @@ internal readonly struct AttemptOutcome
 {
     private AttemptOutcome(EndpointReply reply, ConsensusException? error, TimeSpan? retryAfter)
     {
-        IsSuccess = error is null && retryAfter is null;
         Reply = reply;
         Error = error;
         RetryAfter = retryAfter;
     }
-
-    /// <summary>True if the call succeeded; false for the default value.</summary>
-    public bool IsSuccess { get; }
 
     /// <summary>The reply, if the call succeeded.</summary>
     public EndpointReply Reply { get; }

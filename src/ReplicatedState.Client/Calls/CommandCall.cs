@@ -83,6 +83,4 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken) =>
         _slot = await route.Sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
-
-    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 }

@@ -26,26 +26,23 @@ internal sealed class MachineChannel(
     public IStateMachineChannel WithSession(SessionToken token) =>
         new MachineChannel(environment, route, new SeenHistory(token), key, caller);
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
     public async ValueTask<ReplyBuffer> CommandAsync(RequestBuffer request, CancellationToken cancellationToken)
     {
         using CallSpan span = CallSpan.Start(environment.Options, "command", route.Machine);
         CommandCall? call = null;
-        AttemptOutcome outcome = default;
+        bool isReusable = false;
         try
         {
-            Admit(request, cancellationToken);
+            environment.Admit(request, cancellationToken);
             call = route.Commands.Rent();
             call.Begin(request, key, seen, caller);
             call.TraceParent = span.TraceParent;
-
-            // The first attempt is inlined: a separate asynchronous method would allocate an object for every call, even with pooling.
             await call.PrepareAsync(cancellationToken).ConfigureAwait(false);
             IClientEndpoint endpoint = call.Target;
-            outcome = call.Evaluate(await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false), endpoint);
-            return outcome.RetryAfter is null
-                ? Result(outcome)
-                : Result(await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false));
+            EndpointReply reply = await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            isReusable = call.TryAccept(reply, endpoint);
+            return isReusable ? Result(reply) : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (span.Note(error))
         {
@@ -54,29 +51,28 @@ internal sealed class MachineChannel(
         finally
         {
             call?.Finish();
-            if (outcome.IsSuccess)
+            if (isReusable)
                 route.Commands.Return(call!);
             request.Dispose();
         }
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
     public async ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
     {
         using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
         QueryCall? call = null;
-        AttemptOutcome outcome = default;
+        bool isReusable = false;
         try
         {
-            Admit(request, cancellationToken);
+            environment.Admit(request, cancellationToken);
             call = route.Queries.Rent();
             call.Begin(request, consistency, seen);
             call.TraceParent = span.TraceParent;
             IClientEndpoint endpoint = call.Target;
-            outcome = call.Evaluate(await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false), endpoint);
-            return outcome.RetryAfter is null
-                ? Result(outcome)
-                : Result(await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false));
+            EndpointReply reply = await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            isReusable = call.TryAccept(reply, endpoint);
+            return isReusable ? Result(reply) : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (span.Note(error))
         {
@@ -85,7 +81,7 @@ internal sealed class MachineChannel(
         finally
         {
             call?.Finish();
-            if (outcome.IsSuccess)
+            if (isReusable)
                 route.Queries.Return(call!);
             request.Dispose();
         }
@@ -121,8 +117,14 @@ internal sealed class MachineChannel(
         throw error;
     }
 
-    private static ReplyBuffer Result(in AttemptOutcome outcome) =>
-        outcome.Error is { } error ? throw error : outcome.Reply.Body with { Index = outcome.Reply.Index, Term = outcome.Reply.Term };
+    private static ReplyBuffer Result(in EndpointReply reply) => reply.Body with { Index = reply.Index, Term = reply.Term };
 
-    private void Admit(RequestBuffer request, CancellationToken cancellationToken) => environment.Admit(request, cancellationToken);
+    /// <summary>Ends a call whose first attempt didn't succeed. It is a method of its own, to keep the state of all others small.</summary>
+    private async Task<ReplyBuffer> ContinueAsync(RetriedCall call, EndpointReply first, IClientEndpoint endpoint, CancellationToken token)
+    {
+        AttemptOutcome outcome = call.Evaluate(first, endpoint);
+        if (outcome.RetryAfter is not null)
+            outcome = await environment.Retries.ContinueAsync(call, outcome, token).ConfigureAwait(false);
+        return outcome.Error is { } error ? throw error : Result(outcome.Reply);
+    }
 }

@@ -48,7 +48,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
             InPages = InPages,
             TraceParent = TraceParent,
             Payload = _request!.Written,
-            Timeout = Environment.Options.AttemptTimeout < Remaining ? Environment.Options.AttemptTimeout : Remaining,
+            Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
         },
         cancellationToken);
 

@@ -49,6 +49,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>Restarts the measurement of the call's duration.</summary>
     protected void Restart() => _startedAt = Environment.Options.TimeProvider.GetTimestamp();
 
+    protected static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
     /// <summary>Makes one attempt and evaluates its reply.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call, or its lifetime is over.</exception>
     /// <exception cref="ConsensusException">The attempt could not be prepared, and was not sent.</exception>
@@ -102,6 +104,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
         ? AttemptOutcome.Retry(wait)
         : AttemptOutcome.Failed(Expire());
 
+    /// <summary>Takes a reply that ends the call with success. Any other reply is left to <see cref="Evaluate"/>.</summary>
+    public bool TryAccept(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        if (reply is not { Delivery: Delivery.Answered, Status: ReplyStatus.Ok })
+            return false;
+        NoteResult(reply, endpoint);
+        return true;
+    }
+
     /// <summary>Evaluates the reply to an attempt.</summary>
     public AttemptOutcome Evaluate(in EndpointReply reply, IClientEndpoint endpoint)
     {
@@ -116,8 +127,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
         if (Refusal.IsResult(reply.Status))
         {
-            Seen?.Note(reply);
-            AnsweredBy = endpoint;
+            NoteResult(reply, endpoint);
             return reply.Status == ReplyStatus.Ok ? AttemptOutcome.Succeeded(reply) : AttemptOutcome.Failed(Refusal.ToException(reply));
         }
 
@@ -168,6 +178,12 @@ internal abstract class RetriedCall(CallEnvironment environment)
             default:
                 return AttemptOutcome.Failed(End(_lastRefusal!));
         }
+    }
+
+    private void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        Seen?.Note(reply);
+        AnsweredBy = endpoint;
     }
 
     private AttemptOutcome RetryUnreached(int nodes)

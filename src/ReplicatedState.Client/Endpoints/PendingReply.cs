@@ -73,7 +73,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         // find no entry under that id, and not the next caller's attempt.
         if (_watched && !_watch.Unregister())
             _kept = true;
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        SettledReplies.Shared.Add(this);
     }
 
     void IThreadPoolWorkItem.Execute()

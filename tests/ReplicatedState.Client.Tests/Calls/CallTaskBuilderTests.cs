@@ -1,0 +1,93 @@
+using System.Runtime.CompilerServices;
+using ReplicatedState.Client.Calls;
+
+namespace ReplicatedState.Client.Tests.Calls;
+
+public sealed class CallTaskBuilderTests
+{
+    private readonly AsyncLocal<int> _local = new();
+    private readonly Gate _gate = new();
+
+    [SkippableFact]
+    public async Task A_thousand_waiting_calls_allocate_nothing_and_get_their_own_results()
+    {
+        Type state = new Func<int, ValueTask<int>>(DivideAsync).Method
+            .GetCustomAttributes(inherit: false).OfType<AsyncStateMachineAttribute>().Single().StateMachineType;
+        Skip.IfNot(state.IsValueType, "In a debug build, the compiler allocates the state of every asynchronous method.");
+        var calls = new ValueTask<int>[1000];
+        long allocated = 0;
+        for (int round = 0; round < 3; round++)
+        {
+            allocated = -GC.GetAllocatedBytesForCurrentThread();
+#pragma warning disable CA2012 // Each task is awaited once, below.
+            for (int i = 0; i < calls.Length; i++)
+                calls[i] = DivideAsync(i + 1);
+#pragma warning restore CA2012
+            _gate.Open();
+            allocated += GC.GetAllocatedBytesForCurrentThread();
+            for (int i = 0; i < calls.Length; i++)
+                Assert.Equal(int.MaxValue / (i + 1), await calls[i]);
+        }
+
+        Assert.Equal(0, allocated);
+    }
+
+    [Fact]
+    public async Task An_exception_reaches_the_caller()
+    {
+        Task<int> call = DivideAsync(0).AsTask();
+        _gate.Open();
+
+        await Assert.ThrowsAsync<DivideByZeroException>(() => call);
+    }
+
+    [Fact]
+    public async Task Async_locals_flow_into_the_call_and_not_out_of_it()
+    {
+        _local.Value = 1;
+        ValueTask<int> call = CountAsync();
+        Assert.Equal(1, _local.Value);
+        _local.Value = 10;
+        _gate.Open();
+
+        Assert.Equal((4, 10), (await call, _local.Value));
+    }
+
+    [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
+    private async ValueTask<int> DivideAsync(int by)
+    {
+        await _gate;
+        return int.MaxValue / by;
+    }
+
+    [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
+    private async ValueTask<int> CountAsync()
+    {
+        _local.Value++;
+        await _gate;
+        _local.Value++;
+        await _gate;
+        return ++_local.Value;
+    }
+
+    private sealed class Gate : INotifyCompletion
+    {
+        private readonly Queue<Action> _waiting = new();
+
+        public bool IsCompleted => false;
+
+        public Gate GetAwaiter() => this;
+
+        public void GetResult()
+        {
+        }
+
+        public void OnCompleted(Action continuation) => _waiting.Enqueue(continuation);
+
+        public void Open()
+        {
+            while (_waiting.TryDequeue(out Action? continuation))
+                continuation();
+        }
+    }
+}
