@@ -28,6 +28,18 @@ internal sealed class CodecCalls(MachineModel machine, string within = "", bool 
     public bool NeedsLevel(CallModel call) =>
         call.IsCommand() && call.Parameters.Any(parameter => parameter.Type is { } use && this[use].DiffersAtFirstLevel);
 
+    /// <summary>Whether a command has arguments that can be checked without a copy.</summary>
+    public bool HasCheck(CallModel call) =>
+        call.IsCommand() && call.Parameters.Any(parameter => parameter.Type is { } use && Check(use) is not null);
+
+    /// <summary>
+    /// An expression that checks an argument without copying it. Null for other types than text and bytes: their constructors and comparers
+    /// may reject values, so they must see them.
+    /// </summary>
+    public string? Check(TypeUse use) => this[use].Shape is TypeShape.String or TypeShape.Bytes
+        ? Required(use, $"{ScalarFormat}.Check{this[use].Shape}(ref reader)", "origin")
+        : null;
+
     /// <summary>The type of a local variable that holds such a value.</summary>
     public string TypeName(TypeUse use) => this[use].TypeName + (use.IsNullable ? "?" : "");
 
@@ -73,7 +85,7 @@ internal sealed class CodecCalls(MachineModel machine, string within = "", bool 
                 $"{CodecClassOf(type)}Read{type.Identifier}(ref "
                 + $"{reader}{(type.DependsOnOrigin ? ", " + origin : "")}{(into is null ? "" : ", " + into)})",
         };
-        return type.IsReference && !use.IsNullable ? $"{ValueFormat}.Required({read}, {origin})" : read;
+        return Required(use, read, origin);
     }
 
     /// <summary>A statement that adds a value to the hasher.</summary>
@@ -97,6 +109,9 @@ internal sealed class CodecCalls(MachineModel machine, string within = "", bool 
     /// that only the state uses.
     /// </summary>
     public string CodecClassOf(TypeModel type) => Qualifier(type.IsOnWire ? machine.Codecs() : "SnapshotCodecs");
+
+    private string Required(TypeUse use, string read, string origin) =>
+        this[use].IsReference && !use.IsNullable ? $"{ValueFormat}.Required({read}, {origin})" : read;
 
     private string Qualifier(string home) => home == within ? "" : home + ".";
 }

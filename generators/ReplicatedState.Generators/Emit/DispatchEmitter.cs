@@ -92,6 +92,7 @@ internal static class DispatchEmitter
                 foreach (CallModel call in machine.Commands)
                 {
                     string envelope = $"{machine.Wire()}.{call.Envelope()}";
+                    string check = codecs.HasCheck(call) ? ", onlyChecks: true" : "";
                     if (codecs.NeedsLevel(call) && !call.IsRetired)
                     {
                         // The arguments must be readable at both behaviour levels, because either one may be in effect when the command is
@@ -99,8 +100,8 @@ internal static class DispatchEmitter
                         using (code.Open($"case {envelope}.Id:"))
                         {
                             code.Line($"{Reader} first = command;");
-                            code.Line($"{envelope}.Read(ref first, argumentCount, {DecodeOrigin}.FirstLevelCommand);");
-                            code.Line($"{envelope}.Read(ref command, argumentCount, {DecodeOrigin}.Command);");
+                            code.Line($"{envelope}.Read(ref first, argumentCount, {DecodeOrigin}.FirstLevelCommand{check});");
+                            code.Line($"{envelope}.Read(ref command, argumentCount, {DecodeOrigin}.Command{check});");
                             code.Line($"return {call.RequiredVersion()};");
                         }
 
@@ -114,7 +115,7 @@ internal static class DispatchEmitter
                         continue;
                     }
 
-                    code.Line($"    {envelope}.Read(ref command, argumentCount);");
+                    code.Line($"    {envelope}.Read(ref command, argumentCount{check});");
                     code.Line($"    return {call.RequiredVersion()};");
                 }
 

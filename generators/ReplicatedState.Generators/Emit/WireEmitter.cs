@@ -96,7 +96,8 @@ internal static class WireEmitter
         code.Separate();
         using (code.Open(
             $"internal static {(arguments.Count == 0 ? "void" : call.Envelope())} Read(ref {Reader} reader, "
-            + $"int argumentCount{(codecs.NeedsLevel(call) ? $", {DecodeOrigin} origin" : "")})"))
+            + $"int argumentCount{(codecs.NeedsLevel(call) ? $", {DecodeOrigin} origin" : "")}"
+            + $"{(codecs.HasCheck(call) ? ", bool onlyChecks = false" : "")})"))
         {
             if (call.IsCommand())
             {
@@ -125,7 +126,7 @@ internal static class WireEmitter
     private static void EmitDecoding(
         CodeWriter code, CallModel call, List<ParameterModel> arguments, CodecCalls codecs, int required)
     {
-        var names = new LocalNames("reader", "argumentCount", "argument", "error", "origin");
+        var names = new LocalNames("reader", "argumentCount", "argument", "error", "origin", "onlyChecks");
         if (!codecs.NeedsLevel(call) && arguments.Any(argument => codecs.NeedsOrigin(argument.Type!.Value)))
             code.Line($"const {DecodeOrigin} origin = {DecodeOrigin}.{(call.IsCommand() ? "Command" : "Query")};");
         code.Line($"string argument = {Quote(NameOf(arguments[0]))};");
@@ -137,6 +138,8 @@ internal static class WireEmitter
                 TypeUse use = arguments[i].Type!.Value;
                 string local = names.Take(arguments[i].Name);
                 string read = codecs.Read(use, "origin");
+                if (call.IsCommand() && codecs.Check(use) is { } check)
+                    read = $"(onlyChecks ? {check} : {read})";
                 if (i > 0)
                     code.Line($"argument = {Quote(NameOf(arguments[i]))};");
                 code.Line(

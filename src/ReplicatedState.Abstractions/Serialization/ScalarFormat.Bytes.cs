@@ -10,6 +10,9 @@ public static partial class ScalarFormat
     /// <summary>Reads a byte string, or null for nil.</summary>
     public static byte[]? ReadBytes(ref MessagePackReader reader) => reader.ReadBytes()?.ToArray();
 
+    /// <summary>Accepts what <see cref="ReadBytes"/> accepts, without a copy. Returns an empty array, or null for nil.</summary>
+    public static byte[]? CheckBytes(ref MessagePackReader reader) => reader.ReadBytes() is null ? null : [];
+
     /// <summary>Writes bytes as a byte string. Reading creates a copy.</summary>
     public static void Write(ref MessagePackWriter writer, ReadOnlyMemory<byte> value) => writer.Write(value.Span);
 

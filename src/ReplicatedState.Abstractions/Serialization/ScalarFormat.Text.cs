@@ -44,6 +44,15 @@ public static partial class ScalarFormat
         return value;
     }
 
+    /// <summary>Accepts what <see cref="ReadString"/> accepts, without decoding UTF-8. Returns any text, or null for nil.</summary>
+    public static string? CheckString(ref MessagePackReader reader)
+    {
+        if (reader.NextMessagePackType != MessagePackType.String)
+            return ReadString(ref reader);
+        reader.ReadStringSequence();
+        return "";
+    }
+
     private static bool IsUnicode(string value)
     {
         ReadOnlySpan<char> rest = value;

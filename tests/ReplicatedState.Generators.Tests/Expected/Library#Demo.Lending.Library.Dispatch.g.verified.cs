@@ -121,10 +121,10 @@ partial class Library : global::ReplicatedState.IReplicatedStateMachine<global::
                 LibraryWire.ArrangeCommand.Read(ref command, argumentCount);
                 return 1;
             case LibraryWire.LendCommand.Id:
-                LibraryWire.LendCommand.Read(ref command, argumentCount);
+                LibraryWire.LendCommand.Read(ref command, argumentCount, onlyChecks: true);
                 return 1;
             case LibraryWire.WaitCommand.Id:
-                LibraryWire.WaitCommand.Read(ref command, argumentCount);
+                LibraryWire.WaitCommand.Read(ref command, argumentCount, onlyChecks: true);
                 return 1;
             default:
                 throw global::ReplicatedState.Serialization.CallFormat.UnknownCommand("library", id);

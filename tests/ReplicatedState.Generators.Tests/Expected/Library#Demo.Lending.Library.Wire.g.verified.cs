@@ -153,7 +153,7 @@ internal static class LibraryWire
             writer.Write(days);
         }
 
-        internal static LendCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount)
+        internal static LendCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount, bool onlyChecks = false)
         {
             if (argumentCount > 3)
                 throw global::ReplicatedState.Serialization.CallFormat.Surplus("the command 'Lend'", 3, argumentCount);
@@ -164,7 +164,7 @@ internal static class LibraryWire
             string argument = "title";
             try
             {
-                string title = global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.ReadString(ref reader), origin);
+                string title = (onlyChecks ? global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.CheckString(ref reader), origin) : global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.ReadString(ref reader), origin));
                 argument = "member";
                 global::System.Guid member = global::ReplicatedState.Serialization.ScalarFormat.ReadGuid(ref reader);
                 argument = "days";
@@ -195,7 +195,7 @@ internal static class LibraryWire
             global::ReplicatedState.Serialization.ScalarFormat.Write(ref writer, title);
         }
 
-        internal static WaitCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount)
+        internal static WaitCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount, bool onlyChecks = false)
         {
             if (argumentCount > 1)
                 throw global::ReplicatedState.Serialization.CallFormat.Surplus("the command 'Wait'", 1, argumentCount);
@@ -206,7 +206,7 @@ internal static class LibraryWire
             string argument = "title";
             try
             {
-                string title = global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.ReadString(ref reader), origin);
+                string title = (onlyChecks ? global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.CheckString(ref reader), origin) : global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.ReadString(ref reader), origin));
                 return new WaitCommand(title);
             }
             catch (global::System.Exception error) when (global::ReplicatedState.Serialization.CallFormat.IsDecodingError(error))
