@@ -37,9 +37,9 @@ public sealed record RaftOptions
 
     /// <summary>
     /// A snapshot is taken when the entries since the last one have more bytes than this, and more than that snapshot. 0: never. Default:
-    /// 64 MiB.
+    /// 16 MiB, so that the entries of a small state are compacted before ZoneTree has to write them a second time.
     /// </summary>
-    public long SnapshotLogBytes { get; init; } = 64L * 1024 * 1024;
+    public long SnapshotLogBytes { get; init; } = 16L * 1024 * 1024;
 
     /// <summary>
     /// <c>raft.log_cache_size</c>: the number of entries that each group keeps in memory for replication. Default: 1,024.
