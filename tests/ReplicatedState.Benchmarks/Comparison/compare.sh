@@ -5,7 +5,7 @@
 # The systems grpc and tcp are this project; so are journal (tcp with that store) and native (tcp, compiled ahead of time).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp dotnext kommander etcd hashicorp unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
@@ -16,7 +16,7 @@ trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | dotnext | kommander | unreplicated) ;;
+    grpc | tcp | journal | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -26,7 +26,7 @@ for system in $systems; do
 done
 build KvNode
 build Comparison
-[[ ! $systems =~ dotnext|kommander|unreplicated ]] || build OtherNode
+[[ ! $systems =~ dotnext|kommander|bare|unreplicated ]] || build OtherNode
 
 # Becomes node $2 of system $1, which serves the load from port $3 on, and its peers from five ports above.
 run() {

@@ -1,9 +1,10 @@
 using System.Globalization;
 using ReplicatedState.Benchmarks;
 
-if (args is not [_, _, _, _, var directory, "dotnext" or "kommander" or "unreplicated"])
+if (args is not [_, _, _, _, var directory, "dotnext" or "kommander" or "bare" or "unreplicated"])
 {
-    Console.Error.WriteLine("usage: OtherNode <index> <raft base port> <kv base port> <nodes> <data dir> dotnext|kommander|unreplicated");
+    Console.Error.WriteLine(
+        "usage: OtherNode <index> <raft base port> <kv base port> <nodes> <data dir> dotnext|kommander|bare|unreplicated");
     return 2;
 }
 
@@ -15,6 +16,7 @@ KvService service = args[5] switch
 {
     "dotnext" => await DotNextKv.StartAsync(index, ports, directory),
     "kommander" => await KommanderKv.StartAsync(index, ports, directory),
+    "bare" => await BareKv.StartAsync(index, ports, directory),
     _ => new UnreplicatedKv(),
 };
 await (await service.ListenAsync(numbers[2] + index)).WaitForShutdownAsync();
