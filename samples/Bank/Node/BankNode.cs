@@ -34,6 +34,8 @@ internal static class BankNode
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
         builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Insert(0, BankJson.Default));
+        // A container image sets ASPNETCORE_HTTP_PORTS: one port for all nodes, on every interface.
+        builder.Configuration.AddInMemoryCollection([new("http_ports", "")]);
         builder.Configuration["consensus:peers"] = peers;
         builder.Configuration["consensus:cluster_id"] = Environment.GetEnvironmentVariable("CONSENSUS_CLUSTER_ID") ?? "bank";
         builder.AddReplicatedState(consensus =>

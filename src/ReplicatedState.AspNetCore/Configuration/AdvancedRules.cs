@@ -3,7 +3,7 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// <summary>Checks the keys <c>advanced.*</c>.</summary>
 internal static class AdvancedRules
 {
-    private const long MemoryMin = 64L * 1024 * 1024;
+    public const long MemoryMin = 64L * 1024 * 1024;
 
     public static void Validate(ConsensusOptions options, ConfigurationReport report)
     {

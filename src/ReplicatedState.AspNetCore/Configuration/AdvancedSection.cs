@@ -33,7 +33,7 @@ public sealed class AdvancedSection
 
     /// <summary>
     /// How many bytes of entries, messages and captured states the node keeps in memory before it refuses commands as overloaded. The
-    /// machines' own states don't count. 0, the default: no limit.
+    /// machines' own states don't count. 0: no limit. Default: half of the heap if that is limited to less than 1 GiB, otherwise 0.
     /// </summary>
     public long MaxMemoryUsage { get; set; }
 

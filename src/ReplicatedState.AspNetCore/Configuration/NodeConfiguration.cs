@@ -24,7 +24,7 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
     public static NodeConfiguration Read(
         IConfiguration configuration, IEnumerable<Action<ConsensusOptions>> code, string contentRoot = ".", bool isSetInCode = true)
     {
-        var options = new ConsensusOptions();
+        ConsensusOptions options = MemoryLimit.OfThisProcess.DefaultOptions();
         var report = new ConfigurationReport();
         bool isSet = ConsensusConfigurationReader.Read(configuration, options, report) || isSetInCode;
         foreach (Action<ConsensusOptions> configure in code)
@@ -46,11 +46,13 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
             report.Warn(
                 $"no peers are configured: this node forms a new cluster of one in {options.Storage.Path}. "
                 + "If it belongs to a larger cluster, some of its settings weren't found");
+        ApplicationEndpoint.Validate(configuration, options, report);
         BackupRules.ResolveFolder(options, contentRoot, report);
         (EncryptionKey?, EncryptionKey?) keys = (
             EncryptionRules.Read("encryption_key", options.Security.EncryptionKey, contentRoot, report),
             EncryptionRules.Read("previous_encryption_key", options.Security.PreviousEncryptionKey, contentRoot, report));
         report.ThrowIfRefused();
-        return new NodeConfiguration(options, NodeAddresses.Of(options), report.Warnings) { Keys = keys };
+        NodeAddresses addresses = ApplicationEndpoint.Advertise(NodeAddresses.Of(options), configuration, options);
+        return new NodeConfiguration(options, addresses, report.Warnings) { Keys = keys };
     }
 }

@@ -62,6 +62,7 @@ internal static class NodeFactory
                 SnapshotThreshold = options.Raft.SnapshotThreshold,
                 TrailingLogs = options.Raft.TrailingLogs,
                 LogCacheSize = options.Raft.LogCacheSize,
+                LogCacheBytes = MemoryLimit.OfThisProcess.Fit(new RaftOptions().LogCacheBytes),
                 MaxAppendEntries = options.Raft.MaxAppendEntries,
                 ReplicationBatchSize = options.Raft.ReplicationBatchSize,
                 PreVote = LeaseRules.PreVoteOf(options),

@@ -38,6 +38,7 @@ internal sealed partial class NodeService(
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
         lifetime.ApplicationStopping.Register(StartRefusal.OnStopping);
+        ProcessOne.Watch(); // again, since the application has installed its own handlers meanwhile
         foreach (string warning in configuration.Warnings)
             LogWarning(warning);
 

@@ -151,6 +151,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<ConfigurationReload>();
         services.AddHostedService<NodeService>();
         services.AddHostedService<DiscoveryService>();
+        services.AddHostedService<DrainSignal>().AddHostedService<SystemdNotifier>();
         services.AddSingleton<BackupSchedule>().AddHostedService(static provider => provider.GetRequiredService<BackupSchedule>());
     }
 

@@ -15,11 +15,12 @@ public static class StartRefusal
     private static int _isWatched;
     private static volatile bool _isStopping;
 
-    /// <summary>Installs the handler; further calls do nothing.</summary>
+    /// <summary>Installs the handler, once however often it is called.</summary>
     public static void Watch()
     {
         if (Interlocked.Exchange(ref _isWatched, 1) == 0)
             AppDomain.CurrentDomain.UnhandledException += OnUnhandled;
+        ProcessOne.Watch();
     }
 
     /// <summary>The application was asked to stop. If it is still starting, the host then ends its start by an exception.</summary>

@@ -8,6 +8,9 @@ namespace ReplicatedState.AspNetCore.Status;
 /// <param name="Newest">The newest snapshot of each group that has one.</param>
 internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDictionary<uint, FileInfo> Newest)
 {
+    /// <summary>A folder that is a volume of its own has a lost+found, which only root may read.</summary>
+    private static readonly EnumerationOptions Readable = new() { RecurseSubdirectories = true, IgnoreInaccessible = true };
+
     /// <summary>Measures the files. Other threads may create and delete files meanwhile.</summary>
     public static DataSizes Measure(string path)
     {
@@ -39,7 +42,7 @@ internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDic
     {
         try
         {
-            return Directory.Exists(directory) ? new DirectoryInfo(directory).GetFiles("*", SearchOption.AllDirectories) : [];
+            return Directory.Exists(directory) ? new DirectoryInfo(directory).GetFiles("*", Readable) : [];
         }
         catch (IOException)
         {

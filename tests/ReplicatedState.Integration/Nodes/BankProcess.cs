@@ -36,12 +36,16 @@ internal sealed class BankProcess : IAsyncDisposable
         StartProgram(Build.BankPath, arguments, environment);
 
     public static BankProcess StartProgram(string program, IEnumerable<string> arguments, params (string Name, string Value)[] environment)
+        => StartCommand(["dotnet", program, .. arguments], environment);
+
+    public static BankProcess StartCommand(string[] command, params (string Name, string Value)[] environment)
     {
-        var start =
-            new ProcessStartInfo("dotnet") { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.ArgumentList.Add(program);
-        foreach (string argument in arguments)
-            start.ArgumentList.Add(argument);
+        var start = new ProcessStartInfo(command[0], command[1..])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+        };
         foreach ((string name, string value) in environment)
             start.Environment[name] = value;
         var bank = new BankProcess(new Process { StartInfo = start });

@@ -17,6 +17,7 @@ public sealed class PackedFeed : IAsyncLifetime
     ];
 
     private readonly string _root = Directory.CreateTempSubdirectory("packed-").FullName;
+    private Task? _installed;
 
     /// <summary>The folder of the packages.</summary>
     public string Feed => Path.Combine(_root, "feed");
@@ -63,6 +64,10 @@ public sealed class PackedFeed : IAsyncLifetime
             """<Project><ItemGroup><PrunePackageReference Include="MessagePackAnalyzer" Version="999.0.0" /></ItemGroup></Project>""");
     }
 
+    /// <summary>Installs the template once for all tests, because a second installation in their home would conflict.</summary>
+    public Task InstallTemplateAsync() => _installed ??=
+        new DotnetCommand(Home).RunAsync(_root, "new", "install", Path.Combine(Feed, $"ReplicatedState.Templates.{Build.Version}.nupkg"));
+
     /// <summary>Creates an empty directory whose projects find the packages.</summary>
     public string NewDirectory(string name, bool withConfiguration = true)
     {
@@ -92,4 +97,4 @@ public sealed class PackedFeed : IAsyncLifetime
 
 /// <summary>The tests that share the feed. They don't run in parallel.</summary>
 [CollectionDefinition(nameof(PackedFeed))]
-public sealed class PackedFeedUsers : ICollectionFixture<PackedFeed>;
+public sealed class PackedFeedUsers : ICollectionFixture<PackedFeed>, ICollectionFixture<Nodes.Deployment.Images>;

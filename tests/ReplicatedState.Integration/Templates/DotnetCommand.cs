@@ -14,7 +14,8 @@ internal sealed class DotnetCommand(string? home = null)
     public Task<string> RunProgramAsync(string directory, string program, params string[] arguments) =>
         RunAsync(Start(program, directory, arguments));
 
-    private static async Task<string> RunAsync(Process started)
+    /// <summary>Waits in the same way for a command that was started.</summary>
+    public static async Task<string> RunAsync(Process started)
     {
         using Process process = started;
         Task<string> output = process.StandardOutput.ReadToEndAsync();

@@ -6,14 +6,12 @@ namespace ReplicatedState.Integration.Templates;
 [Collection(nameof(PackedFeed))]
 public sealed class TemplateTests(PackedFeed feed)
 {
-    private static Task? _installed;
-
     [Fact]
     public async Task A_service_from_the_template_builds_passes_its_tests_and_runs()
     {
         var dotnet = new DotnetCommand(feed.Home);
         string work = feed.NewDirectory("work");
-        await InstallAsync(dotnet, work);
+        await feed.InstallTemplateAsync();
         await dotnet.RunAsync(work, "new", "replicated-service", "-n", "Orders", "-o", "Orders");
 
         string orders = Path.Combine(work, "Orders");
@@ -28,7 +26,7 @@ public sealed class TemplateTests(PackedFeed feed)
     {
         var dotnet = new DotnetCommand(feed.Home);
         string work = feed.NewDirectory("native");
-        await InstallAsync(dotnet, work);
+        await feed.InstallTemplateAsync();
         await dotnet.RunAsync(work, "new", "replicated-service", "-n", "Orders", "-o", "Orders", "--aot");
 
         string orders = Path.Combine(work, "Orders");
@@ -42,17 +40,11 @@ public sealed class TemplateTests(PackedFeed feed)
     {
         var dotnet = new DotnetCommand(feed.Home);
         string work = feed.NewDirectory("names");
-        await InstallAsync(dotnet, work);
+        await feed.InstallTemplateAsync();
         await dotnet.RunAsync(work, "new", "replicated-service", "-n", "3 my-shop", "-o", "shop");
 
         await dotnet.RunAsync(Path.Combine(work, "shop"), "build", "-warnaserror");
     }
-
-    /// <summary>
-    /// Installs the template once for all tests, because they share a home directory and a second installation would conflict.
-    /// </summary>
-    private Task InstallAsync(DotnetCommand dotnet, string work) =>
-        _installed ??= dotnet.RunAsync(work, "new", "install", Path.Combine(feed.Feed, $"ReplicatedState.Templates.{Build.Version}.nupkg"));
 
     private static async Task RunServiceAsync(DotnetCommand dotnet, string directory)
     {
