@@ -44,6 +44,7 @@ internal sealed record NodeRoute(string Method, string Path, Type? Result, strin
         new("get", "/health/detailed", typeof(ConsensusHealth), "Every check of the node"),
         new("get", "/status", typeof(StatusReport), "The node, its statistics and its groups") { Query = ["state_hash"] },
         new("get", "/metrics", null, "The metrics, for Prometheus") { ContentType = "text/plain" },
+        new("get", "/events", null, "The events that the node sees, as server-sent events") { ContentType = "text/event-stream" },
         new("get", "/cluster/nodes", typeof(NodeListReport), "The members") { Query = ["group"] },
         new("get", "/nodes", typeof(NodeListReport), "The members") { Query = ["group"] },
         new("get", "/cluster/nodes/{id}", typeof(NodeInfo), "One member"),

@@ -73,6 +73,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     /// <summary>Called like <see cref="OnLeadershipChanged"/> each time the cluster's records have changed, such as its members.</summary>
     public Action? OnRecordsChanged { get; set; }
 
+    /// <summary>Called like <see cref="OnLeadershipChanged"/> for snapshots and quarantines.</summary>
+    internal Action<ReplicaChange>? OnReplicaChanged { get; set; }
+
     /// <summary>Why the node stopped itself; null if it didn't.</summary>
     public NodeFailure? Failure => _parts?.Node.Failure;
 
@@ -303,6 +306,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     {
         parts.View.Changed += _ => OnRecordsChanged?.Invoke();
         parts.Node.LeadershipChanged += group => OnLeadershipChanged?.Invoke(group);
+        parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
         parts.Node.Stopping += () =>
         {
             foreach (GroupReplica replica in parts.Groups.All)

@@ -2,7 +2,9 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using ReplicatedState.AspNetCore.Dashboard;
 using ReplicatedState.AspNetCore.Security;
+using ReplicatedState.AspNetCore.Service;
 
 namespace ReplicatedState.AspNetCore.Administration;
 
@@ -22,6 +24,12 @@ internal static class ClusterRoutes
         Read(routes, "/cluster/status", static (requests, context) => requests.StatusAsync(context));
         Read(routes, "/cluster/quorum", static (requests, context) => requests.QuorumAsync(context));
         Read(routes, "/leader", static (requests, context) => requests.LeaderAsync(context));
+        routes.MapGet("/events", Guarded<EventRequests>(static (events, context) => events.StreamAsync(context)))
+            .RequireRole(AccessRole.Viewer);
+        routes.MapGet("/ui/stream", Guarded<DashboardRequests>(static (dashboard, context) => dashboard.StreamAsync(context)))
+            .RequireRole(AccessRole.Viewer);
+        // The files hold no data, and the page must load before it can ask for a key.
+        routes.MapGet("/ui/{file?}", DashboardFiles.AnswerAsync);
 
         Change(routes, AccessRole.Admin, "/cluster/nodes", static (requests, context) => requests.AddAsync(context));
         Change(routes, AccessRole.Admin, "/nodes/add", static (requests, context) => requests.AddAsync(context));

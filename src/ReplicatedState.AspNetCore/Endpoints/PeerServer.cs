@@ -9,6 +9,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Dashboard;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
@@ -29,6 +30,7 @@ internal sealed class PeerServer(
     NodeSecurity security,
     PeerPortGuard guard,
     HealthMonitor health,
+    OwnFigures figures,
     GrpcTransport transport,
     IOptions<GrpcTransportOptions> options,
     IRequestSink sink,
@@ -100,6 +102,8 @@ internal sealed class PeerServer(
         app.Use(next => context => guard.AnswerAsync(context, next));
         app.MapReplicatedStatePeers();
         app.MapGrpcService<GrpcHealthService>();
+        if (configuration.Options.AdminApi.Enabled)
+            app.MapGet(OwnFigures.Path, figures.AnswerAsync);
         return app;
     }
 

@@ -19,6 +19,9 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     /// <summary>Raised with the reason when the node becomes unhealthy, and with null when it is healthy again.</summary>
     public event Action<string?>? Changed;
 
+    /// <summary>Raised at each background check.</summary>
+    public event Action? Checking;
+
     private HealthSection Options => live.Current.Health;
 
     /// <summary>Why the process should be restarted; null if it shouldn't. This never depends on other nodes.</summary>
@@ -58,6 +61,7 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     /// <summary>Makes one background check.</summary>
     public void Check()
     {
+        Checking?.Invoke();
         string? failure = ReadinessFailure();
         // A start may take long, so failures count only once the node has been ready.
         if (!_wasReady)

@@ -12,6 +12,7 @@ using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Backups;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Dashboard;
 using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.Health;
@@ -169,6 +170,10 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<ReadRequests>();
         services.AddSingleton<ChangeRequests>();
         services.AddSingleton<DataRequests>().AddSingleton<DrainRequests>().AddSingleton<UpgradeRequests>();
+        services.AddSingleton<EventHistory>().AddSingleton<ServerSentEvents>().AddSingleton<EventRequests>();
+        services.AddSingleton(static provider =>
+            new ClusterEvents(provider.GetRequiredService<LiveOptions>(), provider.GetRequiredService<EventHistory>().Add));
+        services.AddSingleton<OwnFigures>().AddSingleton<MemberFigures>().AddSingleton<DashboardRequests>();
         services.AddSingleton<ClusterFeed>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClusterFeed>());
         services.AddSingleton<ConsensusParts>();

@@ -12,20 +12,11 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
     public async Task AnswerAsync(HttpContext context, AccessRole role, bool changesCluster, RequestDelegate next)
     {
         (Caller? caller, string problem) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
-        ConsensusException? refusal = null;
-        if (callers.IsRequired)
-            refusal = RefusalOf(caller, problem, role);
-        else if (IsAuthorizedByApplication(context))
-            refusal = null;
-        else if (!changesCluster)
+        ConsensusException? refusal = callers.IsRequired ? RefusalOf(caller, problem, role) : null;
+        if (changesCluster)
+            refusal ??= RefusalOfChange(context);
+        else if (!IsAuthenticated(context))
             open.Serve(context);
-        else if (!CallerAddress.IsOnThisComputer(context))
-            refusal = new AccessDeniedException(
-                "No authentication is set up, so only callers on the node's own computer may change the cluster: "
-                + "set admin_api.enable_auth and admin_api.api_key.");
-        else if (CallerAddress.IsFromAnotherSite(context.Request))
-            refusal = new AccessDeniedException(
-                "A page of another site may not change the cluster through the browser of somebody on this computer.");
         if (refusal is UnauthenticatedException)
             context.Response.Headers[HeaderNames.WWWAuthenticate] = "Bearer";
         if (caller is not null)
@@ -37,6 +28,45 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
         if (changesCluster)
             audit.Record(context, caller?.Name ?? "unknown");
     }
+
+    /// <summary>Why the caller of an admitted request may not make a change that needs a role; null if the caller may.</summary>
+    public string? WhyNoChange(HttpContext context, AccessRole role) =>
+        (RefusalOf(context.Features.Get<Caller>(), "", role) ?? RefusalOfChange(context))?.Message;
+
+    /// <summary>Whether the caller of an open stream still has a role: keys are withdrawn, and tokens expire.</summary>
+    public async ValueTask<bool> StillHasAsync(HttpContext context, AccessRole role)
+    {
+        (Caller? caller, _) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
+        context.Features.Set(caller);
+        return caller?.Role >= role;
+    }
+
+    private bool IsAuthenticated(HttpContext context) => callers.IsRequired || IsAuthorizedByApplication(context);
+
+    private AccessDeniedException? RefusalOfChange(HttpContext context)
+    {
+        if (IsAuthenticated(context))
+            return MayBeForged(context.Request)
+                ? new AccessDeniedException("A page of another site may change the cluster only with an API key or a bearer token.")
+                : null;
+        if (!CallerAddress.IsOnThisComputer(context))
+            return new AccessDeniedException(
+                "No authentication is set up, so only callers on the node's own computer may change the cluster: "
+                + "set admin_api.enable_auth and admin_api.api_key.");
+        return CallerAddress.IsFromAnotherSite(context.Request)
+            ? new AccessDeniedException(
+                "A page of another site may not change the cluster through the browser of somebody on this computer.")
+            : null;
+    }
+
+    /// <summary>
+    /// A browser adds cookies and certificates to the requests of any page, but no key or token. Its own verdict on the origin counts
+    /// first, because a proxy may have changed the host.
+    /// </summary>
+    private static bool MayBeForged(HttpRequest request) =>
+        request.Headers["Sec-Fetch-Site"] != "same-origin"
+        && CallerAddress.IsFromAnotherSite(request)
+        && CallerAuthentication.CredentialOf(request, out _) is null;
 
     private static ConsensusException? RefusalOf(Caller? caller, string problem, AccessRole role)
     {

@@ -68,7 +68,8 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
         return node.Status.Members.Any(member => member.Name == name);
     }
 
-    private static string? CredentialOf(HttpRequest request, out string problem)
+    /// <summary>The API key or token of a request; null if it has none.</summary>
+    public static string? CredentialOf(HttpRequest request, out string problem)
     {
         StringValues authorization = request.Headers.Authorization;
         StringValues key = request.Headers[KeyHeader];

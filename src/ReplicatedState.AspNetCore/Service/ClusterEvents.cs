@@ -1,5 +1,6 @@
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.AspNetCore.Service;
 
@@ -7,8 +8,12 @@ namespace ReplicatedState.AspNetCore.Service;
 internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emit)
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, ulong> _terms = [];
-    private string[] _members = [];
+    private readonly Dictionary<string, (string? Name, ulong Term)> _leaders = [];
+    private Dictionary<string, MemberStanding> _members = [];
+
+    /// <summary>Connections have a lock of their own, so that no shard waits for a check.</summary>
+    private readonly Lock _connectionsGate = new();
+    private readonly HashSet<string> _unreachable = [];
 
     /// <summary>Leadership or members have changed. A leader's name may become known only with the members.</summary>
     public void OnChanged(Func<NodeStatus> read)
@@ -16,35 +21,91 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
         lock (_gate)
         {
             NodeStatus status = read();
-            string[] members = [.. status.Members.Select(static member => member.Name)];
-            foreach (string added in members.Except(_members))
-                Emit(new ConsensusEvent { Kind = ConsensusEventKind.MemberAdded, NodeId = added });
-            foreach (string removed in _members.Except(members))
-                Emit(new ConsensusEvent { Kind = ConsensusEventKind.MemberRemoved, NodeId = removed });
-            _members = members;
-            foreach (GroupStatus group in status.Groups.Where(group => group.Term > _terms.GetValueOrDefault(group.Name)))
+            CompareMembers(status.Members);
+            foreach (GroupStatus group in status.Groups)
+                CompareLeader(group, status.Members.FirstOrDefault(member => member.Id == group.Leader)?.Name);
+        }
+    }
+
+    /// <summary>Compares the connections to the members with those of the last call.</summary>
+    public void CheckConnections(Func<NodeStatus> read)
+    {
+        lock (_connectionsGate)
+        {
+            IReadOnlyList<MemberStatus> members = read().Members;
+            _unreachable.IntersectWith(members.Select(static member => member.Name));
+            foreach (MemberStatus member in members)
             {
-                if (status.Members.FirstOrDefault(member => member.Id == group.Leader) is not { } leader)
-                    continue;
-                _terms[group.Name] = group.Term;
-                Emit(new ConsensusEvent { Kind = ConsensusEventKind.LeaderElected, NodeId = leader.Name, Group = group.Name });
+                if (member.IsConnected && _unreachable.Remove(member.Name))
+                    Emit(ConsensusEventKind.MemberReachable, member.Name);
+                else if (!member.IsConnected && _unreachable.Add(member.Name))
+                    Emit(ConsensusEventKind.MemberUnreachable, member.Name, member.Trouble);
             }
         }
     }
 
-    public void OnHealthChanged(string node, string? failure) => Emit(new ConsensusEvent
+    public void OnHealthChanged(string node, string? failure) =>
+        Emit(failure is null ? ConsensusEventKind.NodeHealthy : ConsensusEventKind.NodeUnhealthy, node, failure);
+
+    public void OnReplicaChanged(string node, ReplicaChange change) => Emit(new ConsensusEvent
     {
-        Kind = failure is null ? ConsensusEventKind.NodeHealthy : ConsensusEventKind.NodeUnhealthy,
+        Kind = change.Kind switch
+        {
+            ReplicaChangeKind.SnapshotCreated => ConsensusEventKind.SnapshotCreated,
+            ReplicaChangeKind.SnapshotInstalled => ConsensusEventKind.SnapshotInstalled,
+            ReplicaChangeKind.QuarantineStarted => ConsensusEventKind.QuarantineStarted,
+            _ => ConsensusEventKind.QuarantineEnded,
+        },
         NodeId = node,
-        Reason = failure,
+        Group = change.Group,
+        Index = change.Index,
+        Reason = change.Reason,
     });
 
     public bool Emits(ConsensusEventKind kind) => live.Current.Events is { Enabled: true } events && kind switch
     {
-        ConsensusEventKind.LeaderElected => events.EmitLeaderChange,
-        ConsensusEventKind.NodeHealthy or ConsensusEventKind.NodeUnhealthy => events.EmitNodeEvents,
-        _ => events.EmitClusterEvents,
+        ConsensusEventKind.LeaderElected or ConsensusEventKind.LeaderLost => events.EmitLeaderChange,
+        ConsensusEventKind.MemberAdded or ConsensusEventKind.MemberRemoved or ConsensusEventKind.MemberPromoted
+            or ConsensusEventKind.MemberUnreachable or ConsensusEventKind.MemberReachable => events.EmitClusterEvents,
+        _ => events.EmitNodeEvents,
     };
+
+    public void Emit(ConsensusEventKind kind, string node, string? reason = null) =>
+        Emit(new ConsensusEvent { Kind = kind, NodeId = node, Reason = reason });
+
+    private void CompareMembers(IReadOnlyList<MemberStatus> members)
+    {
+        Dictionary<string, MemberStanding> present = [];
+        foreach (MemberStatus member in members)
+            present[member.Name] = member.Standing;
+        foreach ((string name, MemberStanding standing) in present)
+        {
+            if (!_members.TryGetValue(name, out MemberStanding before))
+                Emit(ConsensusEventKind.MemberAdded, name);
+            else if (before == MemberStanding.Learner && standing == MemberStanding.Voter)
+                Emit(ConsensusEventKind.MemberPromoted, name);
+        }
+
+        foreach (string removed in _members.Keys.Except(present.Keys))
+            Emit(ConsensusEventKind.MemberRemoved, removed);
+        _members = present;
+    }
+
+    private void CompareLeader(GroupStatus group, string? leader)
+    {
+        (string? before, ulong term) = _leaders.GetValueOrDefault(group.Name);
+        // A lost leader can return in the same term. A reader that was told of the loss must learn that too.
+        if (leader is not null && (group.Term > term || before is null))
+        {
+            _leaders[group.Name] = (leader, group.Term);
+            Emit(new ConsensusEvent { Kind = ConsensusEventKind.LeaderElected, NodeId = leader, Group = group.Name, Term = group.Term });
+        }
+        else if (group.Leader.IsNone && before is not null)
+        {
+            _leaders[group.Name] = (null, term);
+            Emit(new ConsensusEvent { Kind = ConsensusEventKind.LeaderLost, NodeId = before, Group = group.Name, Term = term });
+        }
+    }
 
     private void Emit(ConsensusEvent change)
     {

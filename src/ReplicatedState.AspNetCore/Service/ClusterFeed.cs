@@ -17,20 +17,35 @@ internal sealed class ClusterFeed : IHostedService
 {
     private const int BehindMax = 256;
     private readonly ClusterReader _cluster;
+    private readonly EventHistory _history;
     private readonly Lock _gate = new();
     private readonly List<Channel<LeadershipInfo>> _ofLeadership = [];
     private readonly List<Channel<IReadOnlyList<NodeInfo>>> _ofMembers = [];
-    private readonly List<Channel<ConsensusEvent>> _ofEvents = [];
 
-    public ClusterFeed(ReplicatedNode node, ClusterReader cluster, HealthMonitor health, NodeConfiguration configuration, LiveOptions live)
+    public ClusterFeed(
+        ReplicatedNode node,
+        ClusterReader cluster,
+        HealthMonitor health,
+        NodeConfiguration configuration,
+        ClusterEvents events,
+        EventHistory history,
+        IHostApplicationLifetime lifetime)
     {
         _cluster = cluster;
-        var events = new ClusterEvents(live, change => Tell(_ofEvents, () => change));
+        _history = history;
         node.OnLeadershipChanged = group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.Status, group));
         node.OnLeadershipChanged += _ => events.OnChanged(() => node.Status);
         node.OnRecordsChanged = () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
         node.OnRecordsChanged += () => events.OnChanged(() => node.Status);
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
+        health.Checking += () => events.CheckConnections(() => node.Status);
+        node.OnReplicaChanged = change => events.OnReplicaChanged(configuration.NodeName, change);
+        lifetime.ApplicationStarted.Register(() => events.Emit(ConsensusEventKind.NodeStarted, configuration.NodeName));
+        lifetime.ApplicationStopping.Register(() =>
+        {
+            events.Emit(ConsensusEventKind.NodeStopping, configuration.NodeName);
+            history.End();
+        });
     }
 
     /// <inheritdoc/>
@@ -71,8 +86,7 @@ internal sealed class ClusterFeed : IHostedService
     }
 
     /// <summary>The events from here on.</summary>
-    public IAsyncEnumerable<ConsensusEvent> EventsAsync(CancellationToken cancellationToken) =>
-        ReadAsync(_ofEvents, present: null, cancellationToken);
+    public IAsyncEnumerable<ConsensusEvent> EventsAsync(CancellationToken cancellationToken) => _history.WatchAsync(cancellationToken);
 
     private static bool IsSame(LeadershipInfo last, LeadershipInfo next) =>
         last.Group == next.Group && last.Term == next.Term && last.LeaderId == next.LeaderId && last.CurrentRole == next.CurrentRole
@@ -92,7 +106,7 @@ internal sealed class ClusterFeed : IHostedService
 
     /// <summary>Reads the present state after the reader was added, so that no change is missed in between.</summary>
     private async IAsyncEnumerable<T> ReadAsync<T>(
-        List<Channel<T>> readers, Func<T>? present, [EnumeratorCancellation] CancellationToken cancellationToken)
+        List<Channel<T>> readers, Func<T> present, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var channel = Channel.CreateBounded<T>(new BoundedChannelOptions(BehindMax)
         {
@@ -101,8 +115,7 @@ internal sealed class ClusterFeed : IHostedService
         });
         lock (_gate)
         {
-            if (present is not null)
-                channel.Writer.TryWrite(present());
+            channel.Writer.TryWrite(present());
             readers.Add(channel);
         }
 

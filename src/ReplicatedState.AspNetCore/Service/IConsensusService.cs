@@ -116,7 +116,7 @@ public interface IConsensusService
 
     /// <summary>
     /// Returns the events of all groups from the start of the enumeration on, as far as <c>events.*</c> selects them. A reader that is more
-    /// than 256 events behind misses the oldest ones.
+    /// than 256 events behind misses the oldest ones. The sequence ends when the application stops.
     /// </summary>
     /// <param name="cancellationToken">Ends the sequence.</param>
     IAsyncEnumerable<ConsensusEvent> WatchEventsAsync(CancellationToken cancellationToken = default);

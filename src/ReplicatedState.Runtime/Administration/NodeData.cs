@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Storage;
@@ -6,9 +7,12 @@ using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Administration;
 
-/// <summary>Reads the log of a running node for an operator. Any thread.</summary>
+/// <summary>Reads the log and the command counts of a running node for an operator. Any thread.</summary>
 internal sealed class NodeData(GroupDirectory replicas, MachineCatalog machines, ILogStore store)
 {
+    /// <summary>The commands of a group's machine with their counts; empty if the node doesn't run the machine.</summary>
+    public IReadOnlyList<CommandCount> CountCommands(string group) => replicas.Find(group)?.Parts.Machines?.Counts.Read() ?? [];
+
     /// <summary>See <see cref="ClusterAdmin.ReadLog"/>.</summary>
     public LogPage ReadLog(string? group, ulong? from, int count, bool withArguments)
     {

@@ -22,6 +22,7 @@ public sealed partial class GroupMachine
         {
             if (!TryRun(entry, ordinal, timer: null, caller, command, out ReplyStatus status, out _))
                 return false;
+            Counts?.Add(ReadCommandId(command), status);
             if (status == ReplyStatus.Ok)
             {
                 reply.AddResult(_reply.WrittenSpan);

@@ -37,7 +37,7 @@ public sealed partial class GroupMachine
                 case EntryKind.Command:
                     CommandEnvelope call = CommandEnvelope.Read(entry.Payload.Memory);
                     commandId = ReadCommandId(call.Command);
-                    return TryCall(entry, call, isBatch: commandId == BatchFormat.Id, out reply, out localMessage);
+                    return TryCall(entry, call, commandId, out reply, out localMessage);
                 default:
                     return Halt(
                         entry.Index, $"it is of kind {entry.Kind}, which this binary can't apply; install a binary that can, and restart");
@@ -52,13 +52,14 @@ public sealed partial class GroupMachine
         }
     }
 
-    private bool TryCall(in Entry entry, scoped in CommandEnvelope call, bool isBatch, out ReplicatedReply reply, out string? localMessage)
+    private bool TryCall(
+        in Entry entry, scoped in CommandEnvelope call, uint commandId, out ReplicatedReply reply, out string? localMessage)
     {
         localMessage = null;
         if (_history.Decide(call, out reply) == CallDecision.Answer)
             return true;
         string caller = _callers.NameOf(call.Caller);
-        if (isBatch)
+        if (commandId == BatchFormat.Id)
         {
             if (!TryRunBatch(entry, caller, call.Command))
                 return false;
@@ -68,6 +69,7 @@ public sealed partial class GroupMachine
         {
             if (!TryRun(entry, ordinal: 0, timer: null, caller, call.Command, out ReplyStatus status, out localMessage))
                 return false;
+            Counts?.Add(commandId, status);
             reply = new ReplicatedReply(status, _reply.WrittenSpan);
         }
 

@@ -74,6 +74,9 @@ public sealed partial class GroupMachine
     /// <summary>The chained hash at earlier indexes, to be compared with other replicas'.</summary>
     internal CheckpointRing Checkpoints { get; } = new();
 
+    /// <summary>Counts the executed commands for operators; null if nobody reads the counts.</summary>
+    internal CommandCounts? Counts { get; init; }
+
     /// <summary>The machine version in effect.</summary>
     public int MachineVersion => InEffect.Machine;
 

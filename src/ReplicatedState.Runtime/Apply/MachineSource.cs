@@ -14,6 +14,9 @@ internal sealed class MachineSource(
     /// <summary>The machine's members.</summary>
     public StateMachineManifest Manifest => definition.Manifest;
 
+    /// <summary>The executed commands. They are kept here, because a snapshot replaces the machine.</summary>
+    public CommandCounts Counts { get; } = new(definition.Manifest.Commands);
+
     /// <summary>A machine before entry 1.</summary>
-    public GroupMachine New() => new(group, definition, genesis, observer) { KnownLevel = knownLevel };
+    public GroupMachine New() => new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts };
 }

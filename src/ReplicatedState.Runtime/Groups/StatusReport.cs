@@ -95,6 +95,7 @@ internal sealed class StatusReport(
         {
             Operations = rates.Total,
             OperationsFailed = rates.Failed,
+            OperationsDurationUs = calls.DurationUs,
             OperationsPerSecond = rates.PerSecond,
             AverageLatencyMs = rates.LatencyMs,
             ErrorRate = rates.ErrorRate,

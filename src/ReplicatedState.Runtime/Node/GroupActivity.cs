@@ -36,4 +36,7 @@ public sealed class GroupActivity
 
     /// <summary>Snapshots of its own state that this node has written.</summary>
     public long Snapshots { get; init; }
+
+    /// <summary>The summed durations of <see cref="Operations"/>, in microseconds.</summary>
+    internal long OperationsDurationUs { get; init; }
 }

@@ -24,6 +24,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Raised on a group's shard when its role, its term or its leader has changed.</summary>
     public event Action<GroupStatus>? LeadershipChanged;
 
+    /// <summary>Raised on a group's shard for its snapshots and quarantines.</summary>
+    public event Action<ReplicaChange>? ReplicaChanged;
+
     /// <summary>
     /// The options. They are replaced as a whole when some of them change (<see cref="NodeOptions.Adjust"/>); any thread may read them.
     /// Code that needs a value twice reads it once.
@@ -76,6 +79,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
 
     /// <summary>A group's role, its term or its leader has changed.</summary>
     public void OnLeadershipChanged(GroupStatus group) => LeadershipChanged?.Invoke(group);
+
+    /// <summary>Raises <see cref="ReplicaChanged"/>.</summary>
+    public void OnReplicaChanged(ReplicaChange change) => ReplicaChanged?.Invoke(change);
 
     /// <summary>Stops all parts after a failure, because the node's state is uncertain.</summary>
     public void Fail(string sentence, Exception? cause)

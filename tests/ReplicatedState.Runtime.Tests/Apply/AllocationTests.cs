@@ -84,7 +84,10 @@ public sealed class AllocationTests(ITestOutputHelper output) : IApplyObserver
     }
 
     private GroupMachine Machine(SessionLimits? limits = null) =>
-        new(new GroupId(1), StateMachineDefinition.Of<Counter>(), new GroupGenesis(1, 1, limits ?? SessionLimits.Default), this);
+        new(new GroupId(1), StateMachineDefinition.Of<Counter>(), new GroupGenesis(1, 1, limits ?? SessionLimits.Default), this)
+        {
+            Counts = new CommandCounts([new ManifestMember(1, "Increment", 1, "")]),
+        };
 
     private static void Apply(GroupMachine machine, EntryKind kind, Payload payload) =>
         machine.Apply(new Entry(machine.AppliedIndex + 1, 1, kind, 1_000_000 + (long)machine.AppliedIndex, payload));

@@ -21,6 +21,9 @@ internal sealed class CallStatistics
     private long _failed;
     private long _latencyUs;
 
+    /// <summary>The summed durations of all counted calls, in microseconds.</summary>
+    public long DurationUs => Interlocked.Read(ref _latencyUs);
+
     /// <summary>Counts a call that has ended.</summary>
     public void Count(NodeRequest request, ReplyStatus status, long nowUs)
     {

@@ -178,6 +178,7 @@ internal sealed class SnapshotCapture(
             return;
         log.SetSnapshot(snapshot);
         Taken++;
+        node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotCreated, group.Name, snapshot.Index));
         metrics.Snapshot.Record(node.Clock.MonotonicUs - _beganUs, NodeMetrics.Group(group.Name));
         ClearTrouble();
         files.DeleteOlder(group.Id, snapshot.Position);

@@ -105,6 +105,7 @@ internal sealed class SnapshotInstallation(
         {
             files.DeleteOlder(group.Id, meta.Position);
             Installed++;
+            node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotInstalled, group.Name, meta.Index));
             node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From);
             trust.OnStateReplaced(meta.Index);
         }

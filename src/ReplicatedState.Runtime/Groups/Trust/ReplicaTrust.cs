@@ -210,6 +210,10 @@ internal sealed class ReplicaTrust(
 
     private void SetStanding(ReplicaStanding standing, string sentence)
     {
+        if (standing == ReplicaStanding.Quarantined && Standing != standing)
+            node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.QuarantineStarted, group.Name, Reason: sentence));
+        else if (standing == ReplicaStanding.Trusted && Standing is ReplicaStanding.Quarantined or ReplicaStanding.Proving)
+            node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.QuarantineEnded, group.Name));
         Standing = standing;
         Sentence = sentence;
         machine.Distrust(sentence.Length == 0 ? null : sentence, freeze: standing == ReplicaStanding.Quarantined);

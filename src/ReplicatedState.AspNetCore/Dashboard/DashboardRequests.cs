@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Security;
+using ReplicatedState.AspNetCore.Service;
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.AspNetCore.Dashboard;
+
+/// <summary>Sends an open dashboard one frame a second. Nothing runs while no dashboard is open.</summary>
+internal sealed class DashboardRequests(
+    ReplicatedNode node,
+    IEnumerable<MachineRegistration> machines,
+    ClusterReader cluster,
+    OwnFigures own,
+    MemberFigures members,
+    ClusterEvents events,
+    EventHistory history,
+    AccessControl access,
+    ServerSentEvents streams,
+    IHostApplicationLifetime lifetime)
+{
+    private const int EventsShown = 30;
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    public async Task StreamAsync(HttpContext context)
+    {
+        string group = context.Request.Group() ?? machines.FirstOrDefault()?.Name ?? cluster.MainGroup;
+        _ = cluster.Find(node.Status, group); // refuses an unknown group while a status code can be sent
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
+        try
+        {
+            await streams.SendAsync(context, FramesAsync(context, group, end.Token)).ConfigureAwait(false);
+        }
+        catch (ConsensusException) when (context.Response.HasStarted)
+        {
+            // The node has failed, or the group was retired. The page learns which when it connects again.
+            context.Abort();
+        }
+    }
+
+    /// <summary>Only the newest snapshot is listed: under load, snapshots would hide all other events.</summary>
+    private EventReport[] EventsOf(string group)
+    {
+        ConsensusEvent[] kept = [.. history.After(0).Events.Where(seen => (seen.Group ?? group) == group)];
+        IEnumerable<ConsensusEvent> older = kept.Where(static seen => seen.Kind == ConsensusEventKind.SnapshotCreated).SkipLast(1);
+        return [.. kept.Except(older).TakeLast(EventsShown).Select(EventReport.Of)];
+    }
+
+    private async IAsyncEnumerable<string> FramesAsync(HttpContext context, string group, [EnumeratorCancellation] CancellationToken end)
+    {
+        var log = new LogEnds(new ClusterAdmin(node));
+        while (!end.IsCancellationRequested)
+        {
+            Task pause = Task.Delay(Interval, TimeProvider.System, end);
+            Task<NodeFigures?[]> others = members.ReadAsync();
+            NodeFigures self = own.Read();
+            await ((Task)others).WaitAsync(end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            LogLine[] lines = await log.ReadAsync(self.Replicas.FirstOrDefault(found => found.Group == group), end).ConfigureAwait(false);
+            if (end.IsCancellationRequested)
+                yield break;
+            events.CheckConnections(() => node.Status);
+            var frame = new DashboardFrame(
+                self.Id,
+                group,
+                context.Features.Get<Caller>()?.Name,
+                access.WhyNoChange(context, AccessRole.Operator),
+                cluster.Describe(group),
+                cluster.Quorum(group),
+                [self, .. (await others.ConfigureAwait(false)).OfType<NodeFigures>()],
+                cluster.Find(node.Status, group) is { } replica
+                    ? new MachineFigures(replica.MachineVersion, replica.Sessions, replica.Timers, replica.IdempotencyKeys)
+                    : null,
+                node.RunningParts.Data.CountCommands(group),
+                lines,
+                EventsOf(group));
+            yield return $"data: {JsonSerializer.Serialize(frame, DashboardJson.Default.DashboardFrame)}";
+            await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// The operator's buttons. They call the REST routes, which check the role and write the audit log.
+
+import { post, Refusal } from './api.js';
+import { byId, show, showOptions } from './dom.js';
+import { count } from './format.js';
+
+let current = null;
+let isBusy = false;
+
+export function offerActions(frame, members) {
+  current = frame;
+  const successors = members.filter(member => member.isConnected && member.role === 'follower').map(member => member.id);
+  showOptions('successor', successors);
+  byId('successor').hidden = successors.length === 0;
+  show('refusal', frame.refusal);
+  updateButtons();
+}
+
+export function withdrawActions() {
+  current = null;
+  byId('confirmation').close();
+  show('outcome');
+  updateButtons();
+}
+
+const mayAct = () => current !== null && !current.refusal && !isBusy;
+
+const mayTransfer = () => mayAct() && byId('successor').value !== '';
+
+// A button with the attribute "disabled" would lose the keyboard's focus.
+function updateButtons() {
+  byId('transfer').setAttribute('aria-disabled', !mayTransfer());
+  byId('snapshot').setAttribute('aria-disabled', !mayAct());
+}
+
+async function act(progress, route, body, describe) {
+  report('', progress, true);
+  try {
+    report('good', describe(await post(route, current.group, body)));
+  } catch (error) {
+    report('bad', error instanceof Refusal ? error.message : "The node didn't answer, so the outcome is unknown.");
+  }
+}
+
+function report(tone, text, isUnderWay = false) {
+  isBusy = isUnderWay;
+  byId('outcome').className = tone;
+  show('outcome', text);
+  updateButtons();
+}
+
+byId('snapshot').onclick = () => {
+  if (!mayAct()) return;
+  const { node } = current;
+  act('Writing a snapshot…', 'snapshot', {}, ({ index }) => `${node} has a snapshot at ${count(index)}.`);
+};
+
+byId('transfer').onclick = () => {
+  if (!mayTransfer()) return;
+  // The list may change while the question is open.
+  const target = byId('successor').value;
+  show('question', `Make ${target} the leader of ${current.group}?`);
+  byId('confirm').onclick = () => {
+    byId('confirmation').close();
+    act('Transferring…', 'leader/transfer', { target_node_id: target }, ({ term }) => `${target} was elected in term ${count(term)}.`);
+  };
+  byId('confirmation').showModal();
+};
+
+byId('cancel').onclick = () => byId('confirmation').close();

@@ -1,0 +1,61 @@
+// Calls the node. EventSource can't send a header, and a key must not stand in a URL, so fetch reads the stream.
+
+const silenceMsMax = 8000;
+let authorization = {};
+
+/** The node has answered with an error. */
+export class Refusal extends Error {
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+export const hasCredential = () => 'Authorization' in authorization;
+
+/** Sets the API key or token; null forgets it. It isn't stored, because the application's own pages share this origin. */
+export function useCredential(text) {
+  if (text === null) {
+    authorization = {};
+    return;
+  }
+  // A header is a string of bytes, which the node reads as UTF-8.
+  const bytes = new TextEncoder().encode(text.trim().replace(/^bearer\s+/i, ''));
+  authorization = { Authorization: `Bearer ${String.fromCharCode(...bytes)}` };
+}
+
+export async function post(route, group, body = {}) {
+  const options = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+  return (await request(`../${route}`, group, options)).json();
+}
+
+/** Yields a group's frames. Throws if the node is silent for long: a frozen process or a cut cable closes no connection. */
+export async function* frames(group, signal) {
+  const end = new AbortController();
+  const abort = () => end.abort();
+  signal.addEventListener('abort', abort, { signal: end.signal });
+  let watchdog = setTimeout(abort, silenceMsMax);
+  try {
+    const response = await request('stream', group, { signal: end.signal });
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = '';
+    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+      clearTimeout(watchdog);
+      watchdog = setTimeout(abort, silenceMsMax);
+      const lines = (rest + chunk.value).split('\n');
+      rest = lines.pop();
+      for (const line of lines.filter(line => line.startsWith('data:'))) yield JSON.parse(line.slice('data:'.length));
+    }
+  } finally {
+    clearTimeout(watchdog);
+    abort();
+  }
+}
+
+async function request(path, group, options) {
+  const query = group ? `?${new URLSearchParams({ group })}` : '';
+  const response = await fetch(path + query, { ...options, cache: 'no-store', headers: { ...options.headers, ...authorization } });
+  if (response.ok) return response;
+  const problem = await response.json().catch(() => ({}));
+  throw new Refusal(response.status, problem.detail ?? `The answer has the status ${response.status}.`);
+}
