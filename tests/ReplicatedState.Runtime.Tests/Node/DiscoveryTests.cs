@@ -167,12 +167,13 @@ public sealed class DiscoveryTests
     [Fact]
     public void A_connection_at_a_discovered_address_outlasts_its_entry()
     {
-        TestNode[] nodes = Start(4);
-        Form(nodes[..3]);
-        List(nodes[3..], nodes[..1]);
+        // In a larger cluster, the other members would name the address too.
+        TestNode[] nodes = Start(2, expected: 1);
+        Form(nodes[..1]);
+        List(nodes[1..], nodes[..1]);
         _cluster.RunFor(1000);
-        Peers.Peer found = nodes[3].Running!.RunningParts.Peers.At("n1", "n1:1")!;
-        List(nodes[3..], []);
+        Peers.Peer found = nodes[1].Running!.RunningParts.Peers.At("n1", "n1:1")!;
+        List(nodes[1..], []);
         _cluster.RunFor(5000);
         Assert.Equal((true, false), (found.IsConnected, found.IsDisposed));
     }
