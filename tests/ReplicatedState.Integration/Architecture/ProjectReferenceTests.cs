@@ -10,6 +10,7 @@ public sealed class ProjectReferenceTests
     {
         ["ReplicatedState.Abstractions"] = [],
         ["ReplicatedState.Consensus"] = [],
+        ["ReplicatedState.Aspire.Hosting"] = [],
         ["ReplicatedState.Runtime"] = ["ReplicatedState.Abstractions", "ReplicatedState.Consensus"],
         ["ReplicatedState.Client"] = ["ReplicatedState.Abstractions"],
         ["ReplicatedState.Storage.PostgreSql"] = ["ReplicatedState.Runtime"],
