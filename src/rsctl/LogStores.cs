@@ -23,6 +23,8 @@ internal static class LogStores
         string? found = LogStoreType.Of(directory);
         if (type != "auto" && found is not null && found != type)
             throw new StorageFailedException($"The log of {directory.Path} was written by the store '{found}': leave --store out.");
+        if (found is null && type is "auto" or "zonetree")
+            SharedMapping.Require(directory.Disk, directory.Path);
         return (found ?? type) switch
         {
             "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),

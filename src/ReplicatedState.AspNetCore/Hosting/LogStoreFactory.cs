@@ -25,6 +25,8 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFa
             _ => storage.Type,
         };
         LogStoreType.Require(directory, type);
+        if (type == "zonetree" && LogStoreType.Of(directory) is null)
+            SharedMapping.Require(directory.Disk, directory.Path);
         return type switch
         {
             "memory" => new MemoryLogStore(),

@@ -12,11 +12,15 @@ internal static class PosixError
     private const int Io = 5;
     private const int AccessDenied = 13;
     private const int Exists = 17;
+    private const int NoDevice = 19;
+    private const int InvalidArgument = 22;
     private const int TooManyFiles = 24;
     private const int NoSpace = 28;
     private const int ReadOnlyFileSystem = 30;
 
     public static int WouldBlock { get; } = OperatingSystem.IsMacOS() ? 35 : 11;
+
+    private static int NotSupported { get; } = OperatingSystem.IsMacOS() ? 45 : 95;
 
     private static int QuotaExceeded { get; } = OperatingSystem.IsMacOS() ? 69 : 122;
 
@@ -30,6 +34,13 @@ internal static class PosixError
         {
             IsOutOfSpace = errno == NoSpace || errno == QuotaExceeded,
         };
+
+    /// <summary>The error of a shared writable mapping.</summary>
+    public static StorageFailedException OfMapping(int errno, int length, string path)
+    {
+        StorageFailedException error = From(errno, $"map {length} bytes", path);
+        return errno is NoDevice or InvalidArgument || errno == NotSupported ? SharedMapping.Refused(error) : error;
+    }
 
     private static string WayOut(int errno) => errno switch
     {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
 namespace ReplicatedState.Runtime.Storage;
@@ -13,7 +14,7 @@ internal sealed unsafe class PosixMappedFile : IMappedFile
     {
         void* address = PosixCalls.Map(null, (nuint)length, PosixCalls.ProtectReadWrite, PosixCalls.MapShared, file, 0);
         if ((nint)address == -1)
-            throw PosixError.Last($"map {length} bytes", path);
+            throw PosixError.OfMapping(Marshal.GetLastPInvokeError(), length, path);
         _path = path;
         _length = length;
         _address = (byte*)address;

@@ -56,33 +56,28 @@ public sealed partial class WindowsDisk : IDisk
     /// <inheritdoc/>
     public void Rename(string from, string to)
     {
-        if (!MoveFileEx(from, to, ReplaceExistingAndWriteThrough))
+        if (!MoveFileEx(Native(from), Native(to), ReplaceExistingAndWriteThrough))
             throw Failed($"rename {from}", to, Marshal.GetLastPInvokeError());
     }
 
     /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
-        using SafeFileHandle handle = CreateFile(path, GenericReadAndWrite, ShareEverything, 0, OpenExisting, BackupSemantics, 0);
-        if (handle.IsInvalid || !WindowsFile.FlushFileBuffers(handle.DangerousGetHandle()))
-            throw Failed("make the entries of the directory durable", path, Marshal.GetLastPInvokeError());
+        using SafeFileHandle handle =
+            CreateFile(NativeDirectory(path), GenericReadAndWrite, ShareEverything, 0, OpenExisting, BackupSemantics, 0);
+        if (!handle.IsInvalid && WindowsFile.FlushFileBuffers(handle.DangerousGetHandle()))
+            return;
+        // An SMB share can't flush a directory. There, the server decides when entries are durable.
+        int error = Marshal.GetLastPInvokeError();
+        if (!WindowsRules.IsUnsupported(error))
+            throw Failed("make the entries of the directory durable", path, error);
     }
 
     /// <inheritdoc/>
-    public long FreeBytes(string path)
-    {
-        long free = 0;
-        Attempt("ask for the free space", path, () => free = DriveOf(path).AvailableFreeSpace);
-        return free;
-    }
+    public long FreeBytes(string path) => SpaceOf(path).Free;
 
     /// <inheritdoc/>
-    public long TotalBytes(string path)
-    {
-        long total = 0;
-        Attempt("ask for the size of the file system", path, () => total = DriveOf(path).TotalSize);
-        return total;
-    }
+    public long TotalBytes(string path) => SpaceOf(path).Total;
 
     /// <inheritdoc/>
     public IDisposable Lock(string path)
@@ -117,7 +112,15 @@ public sealed partial class WindowsDisk : IDisk
     /// <summary>ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_DISK_QUOTA_EXCEEDED.</summary>
     private static bool IsOutOfSpace(int error) => error is 39 or 112 or 1295;
 
-    private static DriveInfo DriveOf(string path) => new(Path.GetPathRoot(Path.GetFullPath(path))!);
+    private static string Native(string path) => WindowsRules.Extended(Path.GetFullPath(path));
+
+    private static string NativeDirectory(string path) => WindowsRules.ExtendedDirectory(Path.GetFullPath(path));
+
+    /// <summary>Asks the directory itself. DriveInfo refuses a share, and measures the wrong volume below a mount point.</summary>
+    private (long Free, long Total) SpaceOf(string path) =>
+        GetDiskFreeSpaceEx(NativeDirectory(FileExists(path) ? Path.Combine(path, "..") : path), out long free, out long total, out _)
+            ? (free, total)
+            : throw Failed("ask for the free space", path, Marshal.GetLastPInvokeError());
 
     private static FileStream OpenStream(string what, string path, FileMode mode, FileShare share)
     {
@@ -151,6 +154,10 @@ public sealed partial class WindowsDisk : IDisk
             throw Failed(what, path, error);
         }
     }
+
+    [LibraryImport("kernel32", EntryPoint = "GetDiskFreeSpaceExW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
+    [return: MarshalAs(UnmanagedType.Bool)]
+    private static partial bool GetDiskFreeSpaceEx(string directory, out long freeForCaller, out long total, out long free);
 
     [LibraryImport("kernel32", EntryPoint = "MoveFileExW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
     [return: MarshalAs(UnmanagedType.Bool)]

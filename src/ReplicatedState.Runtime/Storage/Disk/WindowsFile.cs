@@ -62,9 +62,10 @@ internal sealed partial class WindowsFile(FileStream stream) : IStorageFile
         {
             return new WindowsMappedFile(this, stream, length);
         }
-        catch (IOException error)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw WindowsDisk.Failed($"map {length} bytes", Path, error);
+            StorageFailedException failure = WindowsDisk.Failed($"map {length} bytes", Path, error);
+            throw WindowsRules.IsUnsupported(error.HResult & 0xFFFF) ? SharedMapping.Refused(failure) : failure;
         }
     }
 
