@@ -83,6 +83,9 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     /// </summary>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
+    /// <inheritdoc cref="EndpointDirectory.Find"/>
+    internal IClientEndpoint? EndpointAt(string address) => _environment.Directory.Find(address);
+
     /// <inheritdoc cref="RetryLoop.End"/>
     internal void EndRetries() => _environment.Retries.End();
 

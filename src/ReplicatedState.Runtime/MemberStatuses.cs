@@ -22,6 +22,7 @@ internal static class MemberStatuses
                 BehaviorLevel = member.KnownBehaviorLevel,
                 Standing = member.Standing,
                 Labels = member.Labels,
+                ClientAddress = parts.ClientAddresses.Of(member.Name),
                 Reconnects = peer?.Reconnects ?? 0,
                 Trouble = peer is { IsConnected: false } ? peer.Trouble : null,
             });

@@ -72,6 +72,7 @@ internal sealed class NodeParts
         var queue = new SupervisorQueue();
         var sender = new PeerSender(Node, Peers);
         var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath));
+        ClientAddresses = new ClientAddresses(handshake, View);
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
         var files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
         var lostEntries = new LostEntriesGuard(Node, View, distrust, queue);
@@ -151,6 +152,8 @@ internal sealed class NodeParts
     public PeerRegistry Peers { get; } = new();
 
     public AddressBook Addresses { get; }
+
+    public ClientAddresses ClientAddresses { get; }
 
     public GroupDirectory Groups { get; } = new();
 

@@ -122,6 +122,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         }
     }
 
+    /// <summary>Null before the node has started.</summary>
+    internal Peers.ClientAddresses? ClientAddresses => _parts?.ClientAddresses;
+
     /// <inheritdoc/>
     public string MemberAddresses
     {

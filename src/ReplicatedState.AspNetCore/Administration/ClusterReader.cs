@@ -164,11 +164,13 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
         var metadata = new SortedDictionary<string, string>(StringComparer.Ordinal) { ["raft_id"] = member.Id.ToString() };
         if (member.HttpAddress.Length > 0)
             metadata["http_address"] = member.HttpAddress;
+        if (member.ClientAddress is { } client)
+            metadata["client_address"] = client;
         if (member.Machines.Count > 0)
             metadata["machines"] = string.Join(
                 ", ", member.Machines.Select(static machine => $"{machine.Name} {machine.Version}").Distinct());
         foreach ((string label, string value) in member.Labels)
-            metadata[label] = value;
+            metadata.TryAdd(label, value);
         return metadata;
     }
 }

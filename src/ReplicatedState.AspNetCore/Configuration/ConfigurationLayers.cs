@@ -15,7 +15,7 @@ internal static class ConfigurationLayers
     public static IReadOnlyList<IReadOnlyList<ConfiguredValue>> Read(IConfiguration configuration)
     {
         if (configuration is not IConfigurationRoot root)
-            return [ReadMerged(configuration)];
+            return [ListKeys.Join(ReadMerged(configuration))];
         var layers = new List<IReadOnlyList<ConfiguredValue>>();
         foreach (IConfigurationProvider provider in root.Providers)
         {
@@ -24,7 +24,7 @@ internal static class ConfigurationLayers
             foreach (string prefix in Roots)
                 Collect(provider, prefix, [], origin, values);
             if (values.Count > 0)
-                layers.Add(values);
+                layers.Add(ListKeys.Join(values));
         }
 
         return layers;

@@ -87,7 +87,7 @@ internal static class ConsensusConfigurationReader
 
     private static void Apply(ConfiguredValue value, ConsensusOptions into, ConfigurationReport report)
     {
-        if (UserReader.TryRead(value, into, report))
+        if (UserReader.TryRead(value, into, report) || LabelReader.TryRead(value, into))
             return;
         if (Keys.TryGetValue(value.NormalizedPath, out ConsensusKey? key))
             Assign(key, value, into, report);

@@ -17,6 +17,8 @@ internal static class ConsensusKeys
         Text("http_addr", o => o.HttpAddr, (o, v) => o.HttpAddr = v),
         Number("http_port", o => o.HttpPort, (o, v) => o.HttpPort = v),
         Text("advertise_http", o => o.AdvertiseHttp, (o, v) => o.AdvertiseHttp = v),
+        Text("advertise_client", o => o.AdvertiseClient, (o, v) => o.AdvertiseClient = v),
+        Text("labels", LabelReader.Show, LabelReader.Assign),
 
         Text("bootstrap", o => o.Bootstrap, (o, v) => o.Bootstrap = v.ToLowerInvariant()),
 
@@ -46,6 +48,7 @@ internal static class ConsensusKeys
             (o, v) => o.Election.RandomizedTimeout = v),
         Switch("election.priority_election", o => o.Election.PriorityElection, (o, v) => o.Election.PriorityElection = v),
         Number("election.priority", o => o.Election.Priority, (o, v) => o.Election.Priority = v),
+        ListKeys.Key("election.preferred_zones", o => o.Election.PreferredZones),
         Time("election.leader_stickiness", o => o.Election.LeaderStickiness, (o, v) => o.Election.LeaderStickiness = v),
 
         Switch(

@@ -62,6 +62,15 @@ public sealed class ConsensusOptions
     public string AdvertiseHttp { get; set; } = "";
 
     /// <summary>
+    /// The <c>host:port</c> at which typed clients reach this node through a port mapping, or any node through a load balancer. Empty, the
+    /// default: clients use the address for peers.
+    /// </summary>
+    public string AdvertiseClient { get; set; } = "";
+
+    /// <summary>Up to 32 notes about this node, for the status. <see cref="ElectionSection.PreferredZones"/> reads <c>zone</c>.</summary>
+    public IDictionary<string, string> Labels { get; } = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>
     /// All founding members, including this node. They are used once, to form the cluster; after that, the members in the log count. Empty,
     /// the default: a cluster of this node alone.
     /// </summary>

@@ -15,6 +15,7 @@ internal static class ConsensusOptionsValidator
         DiscoveryRules.Validate(options, report);
         ValidateRaft(options.Raft, report);
         LeaseRules.Validate(options, report);
+        PlacementRules.Validate(options, report);
         AdvancedRules.Validate(options, report);
         ResilienceRules.Validate(options.Resilience, report);
         ValidateStorage(options, report);
@@ -228,7 +229,7 @@ internal static class ConsensusOptionsValidator
         && uri.PathAndQuery == "/"
         && text.Contains(':', StringComparison.Ordinal);
 
-    private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+    internal static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 
     internal static bool IsLoopback(string host) =>
         host is "localhost" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));

@@ -25,6 +25,12 @@ public sealed class ElectionSection
     public int Priority { get; set; }
 
     /// <summary>
+    /// The zones that should lead, the best first; equal on all nodes. A node's label <c>zone</c> counts before its <see cref="Priority"/>.
+    /// Default: none.
+    /// </summary>
+    public IList<string> PreferredZones { get; } = [];
+
+    /// <summary>
     /// How long after a message from the leader a voter grants no vote to another candidate. This is always
     /// <see cref="RaftSection.ElectionTimeoutMin"/>: a longer value has no further effect, and a shorter one is refused. Zero, the default:
     /// the same.

@@ -10,6 +10,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Dashboard;
+using ReplicatedState.AspNetCore.Gateway;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
@@ -33,12 +34,14 @@ internal sealed class PeerServer(
     OwnFigures figures,
     GrpcTransport transport,
     IOptions<GrpcTransportOptions> options,
-    IRequestSink sink,
+    IRequestSink node,
+    ClientGateway gateway,
     IClock clock,
     ServerEndpoints application,
     ILoggerFactory loggers) : IAsyncDisposable, IDisposable
 {
     private const int StreamWindowBytes = 4 * 1024 * 1024;
+    private readonly IRequestSink _sink = configuration.Options.AdvertiseClient.Length > 0 ? gateway : node;
     private WebApplication? _app;
 
     /// <summary>Starts to listen.</summary>
@@ -93,7 +96,7 @@ internal sealed class PeerServer(
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
         builder.Services.AddSingleton(transport);
         builder.Services.AddSingleton(options);
-        builder.Services.AddSingleton(sink);
+        builder.Services.AddSingleton(_sink);
         builder.Services.AddSingleton(health);
         builder.Services.AddSingleton<GrpcHealthService>();
         builder.Services.AddSingleton(clock);
@@ -140,7 +143,7 @@ internal sealed class PeerServer(
 
         if (transport.Options.AnnouncesTcp)
         {
-            var tcp = new TcpServer(transport.Shared, sink, clock, guard, loggers.CreateLogger<TcpServer>());
+            var tcp = new TcpServer(transport.Shared, _sink, clock, guard, loggers.CreateLogger<TcpServer>());
             endpoints.ForEach(endpoint => endpoint.Use(tcp.Before));
         }
 

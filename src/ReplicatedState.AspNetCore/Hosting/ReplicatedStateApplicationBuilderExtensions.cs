@@ -15,6 +15,7 @@ using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Dashboard;
 using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
+using ReplicatedState.AspNetCore.Gateway;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.InProcess;
@@ -160,6 +161,8 @@ public static class ReplicatedStateApplicationBuilderExtensions
     {
         services.AddSingleton<ServerEndpoints>();
         services.AddSingleton<PeerServer>();
+        services.AddSingleton<ClientGateway>().AddSingleton(static provider =>
+            new CallForwarder(provider.GetRequiredService<InProcessClient>().Client.EndpointAt, provider.GetRequiredService<IClock>()));
         services.AddSingleton<IConnectionListenerFactory, NoListenerFactory>();
         services.AddSingleton<StatsReporter>();
         services.AddSingleton<StatusReporter>();

@@ -30,6 +30,8 @@ internal sealed record MemberReport(
     string RaftId,
     string Address,
     string HttpAddress,
+    string? ClientAddress,
+    IReadOnlyDictionary<string, string> Labels,
     string Role,
     string Status,
     IReadOnlyDictionary<string, int> MachineVersions,

@@ -47,6 +47,8 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
         member.Id.ToString(),
         member.PeerAddress,
         member.HttpAddress,
+        member.ClientAddress,
+        member.Labels,
         group is null ? "none" : member.Id == group.Leader ? "leader" : group.Configuration.IsVoter(member.Id) ? "follower" : "learner",
         member.IsConnected ? "active" : "inactive",
         member.Machines

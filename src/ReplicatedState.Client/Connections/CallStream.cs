@@ -46,6 +46,8 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     private bool _sweeping;
     private bool _closed;
     private bool _retired;
+    private volatile bool _isThroughGateway;
+    private volatile bool _isNodeUnavailable;
 
     /// <param name="time">The clock for deadlines.</param>
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
@@ -70,6 +72,12 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
                 return _closed;
         }
     }
+
+    /// <summary>Whether a new connection to the same address may reach another node.</summary>
+    public bool IsThroughGateway => _isThroughGateway;
+
+    /// <summary>Whether the node has given a refusal that another node might not give.</summary>
+    public bool IsNodeUnavailable => _isNodeUnavailable;
 
     /// <summary>The transport of the opened stream.</summary>
     public string Transport => _call!.Transport;
@@ -117,6 +125,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     public void Attach(IDialledStream opened)
     {
         _call = opened;
+        _isThroughGateway = opened.Headers.Get(ClientProtocol.GatewayHeader) is not null;
         if (IsClosed)
             _call.Dispose();
         if (ClientProtocol.AcceptedBy(_call.Headers) is { } size)
@@ -306,6 +315,10 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
                 _pending.Remove(fields.Id, out pending);
                 RestartSilence();
             }
+
+            if ((ReplyStatus)fields.Status
+                is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
+                _isNodeUnavailable = true;
 
             // Null if the caller cancelled the call or the attempt timed out.
             pending?.Settle(fields.ToReply());

@@ -14,8 +14,11 @@ namespace ReplicatedState.Client.Grpc;
 /// </summary>
 public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 {
+    /// <summary>During an election all nodes refuse calls. This limits how often a client reconnects meanwhile.</summary>
+    private static readonly TimeSpan RedialInterval = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
-    private readonly NodeDialler _dialler;
+    private readonly ConnectionSettings _connections;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
@@ -26,8 +29,10 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private Action? _onSilence;
     private Action<string>? _onMembers;
     private readonly TimeSpan _connectionMaxAge;
+    private readonly List<CallStream> _retired = [];
+    private NodeDialler _dialler;
     private CallStream? _stream;
-    private CallStream? _retired;
+    private long _dialledAt;
     private long _renewAt;
     private Task _serving = Task.CompletedTask;
     private bool _disposed;
@@ -41,7 +46,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _security = options.Security;
         _connectionMaxAge = options.ConnectionMaxAge;
         _logger = logger;
-        _dialler = new NodeDialler(address, options.Connections, logger);
+        _connections = options.Connections;
+        _dialler = new NodeDialler(address, _connections, logger);
         _opening = CreateOpening(options);
     }
 
@@ -94,7 +100,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 return;
             _disposed = true;
             _stream?.Dispose();
-            _retired?.Dispose();
+            _retired.ForEach(static stream => stream.Dispose());
             serving = _serving;
         }
 
@@ -108,13 +114,21 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         {
             if (_disposed)
                 return null;
-            if (_stream is { IsClosed: false } && _time.GetTimestamp() < _renewAt)
+            if (_stream is { IsClosed: false } && _time.GetTimestamp() < _renewAt && !NeedsAnotherNode(_stream))
                 return _stream;
             Retire(_stream);
 
             // The loop serves all callers, so the async-locals of the first caller must not flow into it.
             using (DetachedFlow.Enter())
             {
+                if (_stream is { IsThroughGateway: true })
+                {
+                    // A load balancer chooses a node for each connection, and gRPC would put the new stream on the old one.
+                    _serving = DisposeAfterAsync(_serving, _dialler);
+                    _dialler = new NodeDialler(Address, _connections, _logger);
+                }
+
+                _dialledAt = _time.GetTimestamp();
                 _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), members => _onMembers?.Invoke(members));
                 _serving = Task.WhenAll(_serving, ServeAsync(_stream));
             }
@@ -123,11 +137,22 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
     }
 
-    /// <summary>Replaces a stream whose connection has reached its maximum age. It still returns the replies to its calls.</summary>
+    private bool NeedsAnotherNode(CallStream stream) =>
+        stream is { IsThroughGateway: true, IsNodeUnavailable: true } && _time.GetElapsedTime(_dialledAt) >= RedialInterval;
+
+    private static async Task DisposeAfterAsync(Task serving, NodeDialler dialler)
+    {
+        using (dialler)
+            await serving.ConfigureAwait(false);
+    }
+
+    /// <summary>Takes a stream out of use. It still returns the replies to its calls.</summary>
     private void Retire(CallStream? old)
     {
         old?.Retire();
-        _retired = old;
+        _retired.RemoveAll(static stream => stream.IsClosed);
+        if (old is not null)
+            _retired.Add(old);
         TimeSpan age = ConnectionAge.Draw(_connectionMaxAge);
         _renewAt = age == Timeout.InfiniteTimeSpan
             ? long.MaxValue

@@ -40,7 +40,7 @@ internal sealed class TcpDialledStream(Stream connection, IReadOnlyList<string>?
             if (encrypted is not null)
                 await encrypted.AuthenticateAsClientAsync(ForHost(settings.Tls!, uri.IdnHost), opening.Token).ConfigureAwait(false);
             await connection.WriteAsync(TcpProtocol.Preface.ToArray(), opening.Token).ConfigureAwait(false);
-            WireMessage sent = TcpProtocol.Encode([new(TcpProtocol.PathHeader, name.Path), .. headers]);
+            WireMessage sent = TcpProtocol.Encode([new(TcpProtocol.PathHeader, name.Path), new("host", address), .. headers]);
             await stream.WriteControlAsync(TcpFrameKind.Headers, sent, opening.Token).ConfigureAwait(false);
             if (greeting is not null)
                 await stream.WriteAsync(greeting, opening.Token).ConfigureAwait(false);

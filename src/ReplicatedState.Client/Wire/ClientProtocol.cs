@@ -20,6 +20,9 @@ internal static class ClientProtocol
     /// </summary>
     public const string MessageSizeHeader = "max-message-size";
 
+    /// <summary>The header with which a node says that the dialled address may lead to another node on the next connection.</summary>
+    public const string GatewayHeader = "consensus-gateway";
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

@@ -87,7 +87,7 @@ internal sealed class ClusterReconciler(
     {
         if (!cluster.Members.TryGetValue(greeting.Node, out Member? recorded))
             return false;
-        Member described = Founding.Describe(greeting) with { Labels = recorded.Labels, Standing = recorded.Standing };
+        Member described = Founding.Describe(greeting) with { Labels = greeting.Labels, Standing = recorded.Standing };
         if (described.Equals(recorded))
             return false;
         Propose(system, new UpdateMember(described));

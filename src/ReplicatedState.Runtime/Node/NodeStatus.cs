@@ -104,6 +104,9 @@ public sealed record MemberStatus(string Name, Consensus.RaftId Id, string PeerA
     /// <summary>What its operator has noted about it, such as its zone.</summary>
     public IReadOnlyDictionary<string, string> Labels { get; init; } = SystemGroup.Member.NoLabels;
 
+    /// <summary>Its <c>advertise_client</c>, as in its last greeting; null if none is known.</summary>
+    public string? ClientAddress { get; init; }
+
     /// <summary>Why the asked node has no stream to it, as a message; null if it has one.</summary>
     public string? Trouble { get; init; }
 

@@ -24,6 +24,12 @@ public sealed record NodeOptions
     /// <summary>The address at which HTTP clients reach this node, an absolute URL; empty if there is no HTTP endpoint.</summary>
     public string HttpAddress { get; init; } = "";
 
+    /// <summary><c>advertise_client</c>: host:port for clients that can't reach <see cref="PeerAddress"/>; empty for none.</summary>
+    public string ClientAddress { get; init; } = "";
+
+    /// <summary><c>labels</c>: a few short notes about the node, such as its zone. The cluster records them.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Labels { get; init; } = [];
+
     /// <summary>
     /// <c>peers</c>: the members that form the cluster, including this node. A node uses them to form the cluster, or to find it. Once the
     /// cluster is formed, its own records count. Empty: this node forms a cluster of its own.

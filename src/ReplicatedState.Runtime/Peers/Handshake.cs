@@ -135,6 +135,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
         {
             MessageBytesMax = node.Options.Transport.MaxMessageSize,
             Others = Places(),
+            ClientAddress = node.Options.ClientAddress,
+            Labels = Member.NoLabels.SetItems(node.Options.Labels),
         };
     }
 

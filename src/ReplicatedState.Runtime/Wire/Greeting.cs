@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Transport;
 
@@ -42,6 +43,15 @@ internal sealed record Greeting(
     /// </summary>
     public IReadOnlyList<NodePlace> Others { get; init; } = [];
 
+    /// <summary>Its <c>advertise_client</c>; empty if it has none, or its release doesn't send it.</summary>
+    public string ClientAddress { get; init; } = "";
+
+    /// <summary>Its <c>labels</c>.</summary>
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } = NoLabels;
+
+    private static readonly ImmutableSortedDictionary<string, string> NoLabels =
+        ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
     private const int ListMax = 1024;
     private const int GreetingBytesMax = 256 * 1024;
 
@@ -79,7 +89,8 @@ internal sealed record Greeting(
 
         // These fields follow the end of the original greeting. Older nodes skip them, and this node skips what newer nodes write behind
         // them.
-        if (MessageBytesMax > 0 || Machines.Any(static machine => machine.EncodingHash != 0))
+        bool hasPlacement = ClientAddress.Length > 0 || Labels.Count > 0;
+        if (hasPlacement || MessageBytesMax > 0 || Machines.Any(static machine => machine.EncodingHash != 0))
         {
             WriteEncodings(writer);
             writer.Varint((ulong)MessageBytesMax);
@@ -92,6 +103,8 @@ internal sealed record Greeting(
             }
         }
 
+        if (hasPlacement)
+            WritePlacement(writer);
         new FrameHeader(FrameHeader.VersionMin, kind, Cluster ?? Guid.Empty, Epoch, Node, to).Seal(frame);
         into.Write(frame.Written.Span);
     }
@@ -143,7 +156,28 @@ internal sealed record Greeting(
         {
             MessageBytesMax = messageBytesMax,
             Others = others,
+            ClientAddress = reader.End ? "" : reader.Text("The address for clients"),
+            Labels = reader.End ? NoLabels : ReadLabels(ref reader),
         };
+    }
+
+    private void WritePlacement(WireWriter writer)
+    {
+        writer.Text(ClientAddress);
+        writer.Varint((ulong)Labels.Count);
+        foreach ((string name, string value) in Labels)
+        {
+            writer.Text(name);
+            writer.Text(value);
+        }
+    }
+
+    private static ImmutableSortedDictionary<string, string> ReadLabels(ref WireReader reader)
+    {
+        ImmutableSortedDictionary<string, string> labels = NoLabels;
+        for (int left = reader.Count(ListMax, "The number of labels"); left > 0; left--)
+            labels = labels.SetItem(reader.Text("A label's name"), reader.Text("A label's value"));
+        return labels;
     }
 
     private void WriteEncodings(WireWriter writer)

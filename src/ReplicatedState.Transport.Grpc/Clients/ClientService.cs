@@ -42,7 +42,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
         call.TraceParent ??= request.Request.Headers.TraceParent;
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);
         call.DeadlineMs = DeadlineOfCaller(context);
-        call.Submit(sink, ClientIdentity.Of(request), clock);
+        call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock);
         return call.Reply.WaitAsync(context.CancellationToken);
     }
 

@@ -19,15 +19,19 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     {
         Admit(stream.Request);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, transport.Stopping);
-        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => sink.MemberAddresses);
+        IRequestSink node = SinkFor(stream.Request);
+        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses);
+        Metadata headers = ClientProtocol.Accept(transport.Settings.MaxMessageSize);
+        if (node is IClientGateway)
+            headers.Add(ClientProtocol.GatewayHeader, "1");
 
         // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
         // were lost.
-        await stream.WriteHeadersAsync(ClientProtocol.Accept(transport.Settings.MaxMessageSize)).ConfigureAwait(false);
+        await stream.WriteHeadersAsync(headers).ConfigureAwait(false);
         Task writing = replies.RunAsync(stream, ending.Token);
         try
         {
-            var calls = new CallReceiver(sink, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
+            var calls = new CallReceiver(node, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
             await stream.ReadAllAsync(calls, ending.Token).ConfigureAwait(false);
             replies.EndWhenAnswered();
             await writing.WaitAsync(ending.Token).ConfigureAwait(false);
@@ -50,6 +54,9 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             await writing.ConfigureAwait(false);
         }
     }
+
+    /// <summary>The receiver of a client's calls.</summary>
+    public IRequestSink SinkFor(HttpContext request) => (sink as IClientGateway)?.SinkFor(request.Request.Headers.Host) ?? sink;
 
     /// <summary>Accepts a client's call if the number of client connections allows it: members need the others.</summary>
     /// <exception cref="RpcException">Clients have too many connections already.</exception>

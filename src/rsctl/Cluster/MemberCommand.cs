@@ -29,9 +29,11 @@ internal static class MemberCommand
         NodeView node = await call.Cluster.ChooseAsync();
         if (node.Members.Length == 0)
             throw new ToolException(ExitCode.Unavailable, $"'{node.NodeId}' knows no members. {node.Status!["stats"].Text("wait_reason")}");
-        var table = new Table("NODE", "RAFT-ID", "ROLE", "STATUS", "ADDRESS", "HTTP");
+        var table = new Table("NODE", "RAFT-ID", "ROLE", "STATUS", "ADDRESS", "HTTP", "LABELS");
         foreach (JsonNode member in node.Members)
-            table.Add(member["id"], member["raft_id"], member["role"], member["status"], member["address"], member["http_address"]);
+            table.Add(
+                member["id"], member["raft_id"], member["role"], member["status"], member["address"], member["http_address"],
+                string.Join(',', (member["labels"] as JsonObject ?? []).Select(static label => $"{label.Key}={label.Value}")));
         call.Printer.Print(new JsonObject { ["nodes"] = node.Status!["cluster"]!["nodes"]!.DeepClone() }, table.Write);
         return ExitCode.Done;
     }

@@ -24,6 +24,9 @@ internal static class KeyEffects
         new("http_addr", "127.0.0.3", e => e.Configuration.Addresses.Http?.ToString(), "127.0.0.3:8080"),
         new("http_port", "8181", e => e.Configuration.Addresses.Http?.ToString(), "127.0.0.1:8181"),
         new("advertise_http", "node.example:80", e => e.Node.HttpAddress, "http://node.example:80"),
+        new("advertise_client", "shop.example:443", e => e.Node.ClientAddress, "shop.example:443"),
+        new("labels", "Zone=a", e => string.Concat(e.Node.Labels), "[zone, a]"),
+        new("election.preferred_zones", "a,b", e => e.Node.Raft.Priority, 2_000_000) { With = [("labels.zone", "a")] },
         KeyEffect.Refused("bootstrap", "never", "holds no node"),
 
         new("raft.heartbeat_interval", "200ms", e => e.Node.Raft.HeartbeatIntervalMs, 200),

@@ -46,6 +46,17 @@ public sealed class GreetingTests
         Assert.Equal([0, 2], back.Machines.Select(machine => machine.Shapes.Count));
     }
 
+    [Fact]
+    public void The_address_for_clients_and_the_labels_follow_all_earlier_fields()
+    {
+        Greeting plain = Of(Bank);
+        Greeting placed = plain with { ClientAddress = "shop:443", Labels = plain.Labels.Add("zone", "zürich") };
+        (byte[] before, byte[] now) = (Write(plain), Write(placed));
+        Assert.Equal(before[FrameHeader.Size..], now[FrameHeader.Size..before.Length]);
+        Assert.Equal(("shop:443", "zürich"), (Read(now).ClientAddress, Read(now).Labels["zone"]));
+        Assert.Equal(("", 0), (Read(before).ClientAddress, Read(before).Labels.Count));
+    }
+
     private static Greeting Of(params MachineVersion[] machines) =>
         new(null, 0, new RaftId(1), "label", "n1", "h:1", "", 1, 1, ["n1"], machines);
 

@@ -13,6 +13,11 @@ builder.AddReplicatedState(consensus =>
     (consensus.BindAddr, consensus.HttpPort, consensus.Storage.Path) = ("127.0.0.1", int.Parse(args[3]), args[1]);
     // Small, so that a node that was down for seconds gets a snapshot from the other release.
     (consensus.Raft.SnapshotThreshold, consensus.Raft.TrailingLogs) = (500, 50);
+#if LEVELS
+    // The previous release skips both in greetings, and applies the records with labels.
+    consensus.Labels["zone"] = args[0];
+    consensus.AdvertiseClient = $"localhost:{consensus.Peers.Single(peer => peer.Id == args[0]).Port}";
+#endif
 }).AddStateMachine<Draws>();
 WebApplication app = builder.Build();
 app.MapReplicatedState();

@@ -1,0 +1,93 @@
+using ReplicatedState.Client;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+
+namespace ReplicatedState.AspNetCore.Gateway;
+
+/// <summary>Passes one attempt of a client's call to the leader, and its reply back. Any thread.</summary>
+/// <remarks>The call keeps the client's session and sequence number, and only the client retries. So a command is executed once.</remarks>
+/// <param name="connect">Returns the connection to a node; null if there can be none.</param>
+/// <param name="clock">The clock of the calls' deadlines.</param>
+internal sealed class CallForwarder(Func<string, IClientEndpoint?> connect, IClock clock)
+{
+    /// <summary>Several times the results that a node keeps. Only abandoned results accumulate, and the oldest are forgotten.</summary>
+    private const int CursorsMax = 4096;
+    private readonly OrderedDictionary<ulong, string> _holders = [];
+
+    /// <summary>The node that keeps the pages of a forwarded query; null for another cursor.</summary>
+    public string? HolderOf(ulong cursor)
+    {
+        lock (_holders)
+            return _holders.GetValueOrDefault(cursor);
+    }
+
+    /// <summary>Releases the call's payload, and completes the call later.</summary>
+    public void Forward(NodeRequest call, string address) => _ = ForwardAsync(call, address);
+
+    private async Task ForwardAsync(NodeRequest call, string address)
+    {
+        // The caller may be a thread of the node, which must not spend its time on opening a connection.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        IClientEndpoint? leader = connect(address);
+        leader?.Encourage();
+        ValueTask<EndpointReply> sent = leader is not null
+            ? leader.SendAsync(RequestOf(call), CancellationToken.None)
+            : ValueTask.FromResult(EndpointReply.NotSent("its address can't be used"));
+        call.Payload.Release();
+        EndpointReply reply = await sent.ConfigureAwait(false);
+        if (reply.Delivery == Delivery.Answered && (call.InPages || call.Kind == RequestKind.Page))
+            TrackCursor(call, reply, address);
+        call.Complete(ReplyOf(reply, call.Kind));
+        reply.Body.Dispose();
+    }
+
+    private void TrackCursor(NodeRequest call, in EndpointReply reply, string address)
+    {
+        lock (_holders)
+        {
+            if (reply is { Cursor: 0, Status: ReplyStatus.Ok })
+                _holders.Remove(call.Cursor);
+            else if (reply.Cursor != 0 && _holders.TryAdd(reply.Cursor, address) && _holders.Count > CursorsMax)
+                _holders.RemoveAt(0);
+        }
+    }
+
+    private ClientRequest RequestOf(NodeRequest call) => new()
+    {
+        Kind = (ClientCallKind)call.Kind,
+        Machine = call.Machine,
+        Session = call.Session,
+        Sequence = call.Sequence,
+        AcknowledgedUpTo = call.AcknowledgedUpTo,
+        IdempotencyKey = call.IdempotencyKey,
+        Consistency = call.Consistency,
+        InPages = call.InPages,
+        Cursor = call.Cursor,
+        Page = call.Page,
+        Caller = call.Caller,
+        TraceParent = call.TraceParent,
+        Payload = call.Payload.Memory,
+        Timeout = TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs)),
+    };
+
+    private static NodeReply ReplyOf(EndpointReply reply, RequestKind kind) => reply switch
+    {
+        // Every other status would promise that the command wasn't executed.
+        { Delivery: Delivery.Lost } when kind == RequestKind.Command =>
+            new NodeReply { Status = ReplyStatus.OutcomeUnknown, Message = $"The leader didn't answer this node: {reply.Message}" },
+        { Delivery: not Delivery.Answered } or { Status: ReplyStatus.NotLeader or ReplyStatus.NodeStopped } =>
+            new NodeReply { Status = ReplyStatus.NoLeader, Message = $"This node couldn't pass the call to the leader: {reply.Message}" },
+        _ => new NodeReply
+        {
+            Status = reply.Status,
+            Body = reply.Body.Bytes.Span,
+            Index = reply.Index,
+            Term = reply.Term,
+            Code = reply.Code,
+            Message = reply.Message,
+            Group = reply.Group,
+            Epoch = reply.Epoch,
+            Cursor = reply.Cursor,
+        },
+    };
+}

@@ -1,0 +1,70 @@
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Transport.Clients;
+
+namespace ReplicatedState.AspNetCore.Gateway;
+
+/// <summary>Serves the clients that come through <c>advertise_client</c>, and can't reach the addresses for peers. Any thread.</summary>
+/// <remarks>
+/// If the leader advertises another address than this node, the client is redirected there. Otherwise the client can't choose the leader,
+/// and this node forwards the call. It dials the address for peers, so no call is forwarded twice.
+/// </remarks>
+internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration configuration, CallForwarder forwarder) : IClientGateway
+{
+    public string MemberAddresses => node.ClientAddresses?.All ?? "";
+
+    public IRequestSink SinkFor(string? dialled) => IsSame(dialled, configuration.Addresses.AdvertisedPeer) ? node : this;
+
+    public void Submit(NodeRequest request)
+    {
+        if (request.Kind == RequestKind.Page && forwarder.HolderOf(request.Cursor) is { } holder)
+        {
+            forwarder.Forward(request, holder);
+            return;
+        }
+
+        request.Payload.Retain(); // the node releases its reference, and the call may be forwarded after that
+        node.Submit(new LocalAttempt(this, request));
+    }
+
+    private static bool IsSame(string? address, string other) =>
+        Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? first)
+        && Uri.TryCreate($"http://{other}", UriKind.Absolute, out Uri? second)
+        && (first.IdnHost, first.Port) == (second.IdnHost, second.Port);
+
+    private void OnReply(NodeRequest request, in NodeReply reply)
+    {
+        string? redirect = null;
+        if (reply is { Status: ReplyStatus.NotLeader, LeaderName: { } leader, LeaderAddress: { } peerAddress })
+        {
+            redirect = node.ClientAddresses?.Of(leader);
+            if (redirect is null || redirect.Equals(configuration.Options.AdvertiseClient, StringComparison.OrdinalIgnoreCase))
+            {
+                forwarder.Forward(request, peerAddress);
+                return;
+            }
+        }
+
+        request.Payload.Release();
+        request.Complete(reply with { LeaderAddress = redirect });
+    }
+
+    /// <summary>A copy of a client's call for this node, whose reply goes to the gateway.</summary>
+    private sealed class LocalAttempt : NodeRequest
+    {
+        private readonly ClientGateway _gateway;
+        private readonly NodeRequest _call;
+
+        public LocalAttempt(ClientGateway gateway, NodeRequest call)
+        {
+            (_gateway, _call) = (gateway, call);
+            (Kind, Machine, Payload, DeadlineMs) = (call.Kind, call.Machine, call.Payload, call.DeadlineMs);
+            (Session, Sequence, AcknowledgedUpTo) = (call.Session, call.Sequence, call.AcknowledgedUpTo);
+            (IdempotencyKey, Caller, TraceParent) = (call.IdempotencyKey, call.Caller, call.TraceParent);
+            (Consistency, InPages, Cursor, Page) = (call.Consistency, call.InPages, call.Cursor, call.Page);
+        }
+
+        public override void Complete(in NodeReply reply) => _gateway.OnReply(_call, reply);
+    }
+}

@@ -1,0 +1,10 @@
+using ReplicatedState.Runtime.Requests;
+
+namespace ReplicatedState.Transport.Clients;
+
+/// <summary>The sink of a node that has an address for clients. It names no address that only the cluster's network can reach.</summary>
+internal interface IClientGateway : IRequestSink
+{
+    /// <summary>The node itself for a client that has dialled the address for peers; for all others, this gateway.</summary>
+    IRequestSink SinkFor(string? dialled);
+}

@@ -1,0 +1,118 @@
+using ReplicatedState.AspNetCore;
+
+namespace ReplicatedState.Integration.Nodes.Placement;
+
+public abstract class ClientAddressTests(string transport) : IAsyncLifetime
+{
+    public sealed class OverGrpc() : ClientAddressTests("grpc");
+
+    public sealed class OverTcp() : ClientAddressTests("tcp");
+
+    private ProxiedTrio Trio { get; } = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await Trio.DisposeAsync();
+
+    [Fact]
+    public async Task Behind_port_mappings_a_client_learns_only_mapped_addresses_and_follows_the_leader()
+    {
+        (int leader, int follower) = await StartAsync((node, consensus) => consensus.AdvertiseClient = Trio.Mappings[node].Address);
+        IVisitsClient visits = Trio.Connect(Trio.Mappings[follower]);
+        Assert.Equal(1, await visits.AddAsync());
+        await Trio.LoseAsync(leader);
+        Assert.Equal(2, await visits.AddAsync());
+        Assert.Equal(Trio.Mappings.Select(static proxy => proxy.Address).Order(), Trio.Learned.Order());
+
+        // A client in the cluster's own network keeps the addresses for peers.
+        Trio.Learned.Clear();
+        Assert.Equal(2, await Trio.Connect(Trio.PeerLinks[follower]).CountAsync());
+        Assert.Equal(Trio.PeerLinks.Select(static proxy => proxy.Address).Order(), Trio.Learned.Distinct().Order());
+    }
+
+    [Fact]
+    public async Task Behind_one_round_robin_address_each_command_is_executed_once_while_the_leader_is_lost()
+    {
+        (int leader, _) = await StartAsync();
+        IVisitsClient[] clients = [.. Enumerable.Range(0, 3).Select(_ => Trio.Connect(Trio.Balancer))];
+        foreach (IVisitsClient client in clients)
+            await client.AddAsync();
+
+        Task loss = Task.Run(() => Trio.LoseAsync(leader));
+        List<int>[] counts = await Task.WhenAll(clients.Select(async client =>
+        {
+            var seen = new List<int>();
+            for (int after = 0; after < 10; after += loss.IsCompleted ? 1 : 0)
+                seen.Add(await client.AddAsync());
+            return seen;
+        }));
+        int[] all = [.. counts.SelectMany(static seen => seen).Order()];
+        Assert.Equal(Enumerable.Range(4, all.Length), all);
+        Assert.Equal([Trio.Balancer.Address], Trio.Learned.Distinct());
+    }
+
+    [Fact]
+    public async Task A_forwarded_command_whose_reply_is_lost_is_retried_without_a_second_execution_or_ends_as_unknown()
+    {
+        (int leader, int follower) = await StartAsync();
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient patient = Trio.Connect(Trio.Balancer);
+        await patient.AddAsync();
+        IVisitsClient hasty = Trio.Connect(Trio.Balancer, static options => options.Resilience.EnableRetry = false);
+
+        Trio.PeerLinks[leader].DropsReplies = true;
+        (Task<int> retried, Task<int> unknown) = (patient.AddAsync().AsTask(), hasty.WithIdempotencyKey("k").AddAsync().AsTask());
+        await Eventually.HoldsAsync("both executions", async () => await Trio.Service<IVisitsClient>(leader).CountAsync() == 3, () => "");
+        Trio.PeerLinks[leader].Dispose();
+        await Trio.LoseAsync(leader);
+
+        await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => unknown);
+        Assert.Equal(2 + 3, await retried + await patient.WithIdempotencyKey("k").AddAsync());
+        Assert.Equal(3, await patient.CountAsync());
+    }
+
+    [Fact]
+    public async Task A_client_reconnects_if_the_balancer_gave_it_a_node_that_is_cut_off()
+    {
+        (_, int follower) = await StartAsync();
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient visits = Trio.Connect(Trio.Balancer);
+        await visits.AddAsync();
+        Trio.Balancer.Targets = Trio.BindPorts;
+        Trio.PeerLinks[follower].Dispose();
+        await Eventually.HoldsAsync(
+            "a follower without a leader",
+            () => Task.FromResult(string.IsNullOrEmpty(Trio.Service<IConsensusService>(follower).Leader)),
+            () => "");
+        Assert.Equal(2, await visits.AddAsync());
+    }
+
+    [Fact]
+    public async Task Forwarded_calls_keep_their_caller_their_role_and_their_pages()
+    {
+        (_, int follower) = await StartAsync(static (_, consensus) =>
+        {
+            consensus.Advanced.EnableReadIndex = false; // only the leader answers queries
+            (consensus.AdminApi.EnableAuth, consensus.AdminApi.ApiKey) = (true, "the-key-of-the-administrator");
+            consensus.AdminApi.Users.Add(new UserEntry { Name = "shop", Role = "operator", ApiKey = "the-key-of-the-shop" });
+            consensus.AdminApi.Users.Add(new UserEntry { Name = "guest", Role = "viewer", ApiKey = "the-key-of-the-guest" });
+        });
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient shop = Trio.Connect(Trio.Balancer, static options => options.Security.ApiKey = "the-key-of-the-shop");
+        IVisitsClient guest = Trio.Connect(Trio.Balancer, static options => options.Security.ApiKey = "the-key-of-the-guest");
+        Assert.Equal("1 shop", await shop.SignAsync());
+        await Assert.ThrowsAsync<AccessDeniedException>(async () => await guest.WithIdempotencyKey("k").AddAsync());
+        Assert.Equal(5000, await guest.LinesAsync(5000).CountAsync());
+    }
+
+    private async Task<(int Leader, int Follower)> StartAsync(Action<int, ConsensusOptions>? configure = null)
+    {
+        await Trio.StartAsync((node, consensus) =>
+        {
+            (consensus.Transport.Type, consensus.AdvertiseClient) = (transport, Trio.Balancer.Address);
+            configure?.Invoke(node, consensus);
+        });
+        int leader = await Trio.LeaderAsync();
+        return (leader, (leader + 1) % 3);
+    }
+}
