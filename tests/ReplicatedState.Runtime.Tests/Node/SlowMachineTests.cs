@@ -37,6 +37,25 @@ public sealed class SlowMachineTests : IDisposable
     }
 
     [Fact]
+    public void A_preferred_voter_gets_leadership_back_only_when_its_machine_no_longer_hangs()
+    {
+        var cluster = new TestCluster(3);
+        TestNode preferred = cluster.Nodes[1];
+        preferred.Options = preferred.Options with { Raft = TestCluster.Raft with { Priority = 5 } };
+        cluster.Nodes.ForEach(static node => node.Start());
+        cluster.RunUntil(() => cluster.IsSettled && preferred.Leads());
+        ulong term = preferred.Group()!.Term;
+        preferred.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        preferred.Command(Tally.Add("a", 1));
+
+        cluster.RunFor(60_000);
+        Assert.Equal((false, term + 1), (preferred.Leads(), preferred.Group()!.Term));
+
+        preferred.Actors.Release();
+        cluster.RunUntil(() => preferred.Leads());
+    }
+
+    [Fact]
     public void The_status_says_for_how_long_a_call_has_kept_the_machine_busy()
     {
         TestCluster cluster = TestCluster.Formed(1);

@@ -33,9 +33,13 @@ internal sealed class Yielding(
     private long _nextWhereDrainedMs;
     private long _takeOverAtMs = long.MaxValue;
 
+    private bool LacksVersion => versions.OfBinary != 0 && versions.OfBinary < versions.Ordered;
+
     /// <summary>Checks all reasons.</summary>
     public void Look(long nowMs)
     {
+        // Otherwise the next leader would hand leadership back to a preferred voter that has just yielded it.
+        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || loans.CallMs > CallMsMax || LacksVersion;
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
@@ -92,8 +96,7 @@ internal sealed class Yielding(
     /// </summary>
     private void YieldWhereDrained(long nowMs)
     {
-        bool isDrained = core.WaivesPriority = node.IsDrained;
-        if (!isDrained || core.Role != RaftRole.Leader || nowMs < _nextWhereDrainedMs || !succession.HasReports(nowMs))
+        if (!node.IsDrained || core.Role != RaftRole.Leader || nowMs < _nextWhereDrainedMs || !succession.HasReports(nowMs))
             return;
         _nextWhereDrainedMs = nowMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs);
         succession.TransferToFit(mustTakeEntries: true, nowMs);
@@ -105,10 +108,7 @@ internal sealed class Yielding(
     /// </summary>
     private void YieldWithoutVersion(long nowMs)
     {
-        if (core.Role != RaftRole.Leader
-            || nowMs < _nextWithoutVersionMs
-            || versions.OfBinary == 0
-            || versions.OfBinary >= versions.Ordered)
+        if (core.Role != RaftRole.Leader || nowMs < _nextWithoutVersionMs || !LacksVersion)
             return;
         _nextWithoutVersionMs = nowMs + node.Options.Raft.ElectionTimeoutMinMs;
         succession.HandOver();

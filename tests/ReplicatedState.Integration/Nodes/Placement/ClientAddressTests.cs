@@ -20,6 +20,7 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
         (int leader, int follower) = await StartAsync((node, consensus) => consensus.AdvertiseClient = Trio.Mappings[node].Address);
         IVisitsClient visits = Trio.Connect(Trio.Mappings[follower]);
         Assert.Equal(1, await visits.AddAsync());
+        Assert.True(Trio.Mappings[leader].WasUsed);
         await Trio.LoseAsync(leader);
         Assert.Equal(2, await visits.AddAsync());
         Assert.Equal(Trio.Mappings.Select(static proxy => proxy.Address).Order(), Trio.Learned.Order());

@@ -27,6 +27,8 @@ internal sealed class TcpProxy : IDisposable
     /// <summary>The ports for new connections.</summary>
     public int[] Targets { get; set; }
 
+    public bool WasUsed => !_connections.IsEmpty;
+
     public bool DropsReplies { get; set; }
 
     public void Dispose()
