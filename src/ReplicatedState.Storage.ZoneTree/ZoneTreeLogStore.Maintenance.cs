@@ -8,6 +8,8 @@ namespace ReplicatedState.Storage.ZoneTree;
 // the work of ZoneTree's own maintainer, and happens only at times that the store chooses.
 public sealed partial class ZoneTreeLogStore
 {
+    private const int SlowdownMs = 20;
+    private long _readBytes;
     private long _segmentBytes;
     private long _frozenBytes;
     private long _mergingBytes;
@@ -61,9 +63,28 @@ public sealed partial class ZoneTreeLogStore
         _segmentBytes = 0;
     }
 
+    /// <summary>Writes that outrun a merge stay in memory. So they are slowed down at half of the limit, and wait at the limit.</summary>
+    private void KeepPaceWithMerge()
+    {
+        long aheadBytes = _frozenBytes - _mergingBytes;
+        if (aheadBytes >= _options.FrozenBytesMax / 2)
+            _merge?.Join(aheadBytes >= _options.FrozenBytesMax ? Timeout.Infinite : SlowdownMs);
+    }
+
+    /// <summary>ZoneTree keeps every block that a reader has loaded until it is told to release them. Any thread.</summary>
+    private void CountRead(long bytes)
+    {
+        if (Interlocked.Add(ref _readBytes, bytes) < _options.SegmentBytes)
+            return;
+        Volatile.Write(ref _readBytes, 0);
+        _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
+    }
+
     private void BeginMerge()
     {
         _compactedSinceMerge = false;
+        foreach (GroupLog log in _groups.Values)
+            log.CompactedEntries = 0;
         _mergingBytes = _frozenBytes;
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
@@ -103,7 +124,6 @@ public sealed partial class ZoneTreeLogStore
             throw new StorageFailedException(
                 $"A merge of the log's segments ended with {_mergeResult}: {_directory}. Check the disk, then restart the node.");
         _frozenBytes -= _mergingBytes;
-        // ZoneTree doesn't release the blocks that readers loaded into memory by itself.
         _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
         return true;
     }

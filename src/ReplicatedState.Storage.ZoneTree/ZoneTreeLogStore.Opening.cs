@@ -94,6 +94,9 @@ public sealed partial class ZoneTreeLogStore
         tree.DiskSegmentOptions.CompressionLevel = 0;
         // Below the large object heap, which only a full collection frees. Each file records its own block size.
         tree.DiskSegmentOptions.CompressionBlockSize = 64 * 1024;
+        // These caches count values, not bytes, and an entry is seldom read twice.
+        tree.DiskSegmentOptions.ValueCacheSize = 0;
+        tree.DiskSegmentOptions.MaterializedEntryCacheSize = 0;
     }
 
     /// <summary>Reads the store's own rows: the groups, and where their logs begin.</summary>

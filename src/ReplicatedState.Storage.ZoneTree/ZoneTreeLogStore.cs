@@ -77,6 +77,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
+            KeepPaceWithMerge();
             // In shared mode, the sync runs on this thread, before the method returns its task.
             _tree.SyncWALAsync().GetAwaiter().GetResult();
         }
@@ -103,8 +104,10 @@ public sealed partial class ZoneTreeLogStore : ILogStore
             Invariant.Holds(newBase.Index <= log.Snapshot.Index, "the log is compacted only up to its snapshot");
             Invariant.Holds(
                 newBase.Index <= log.LastIndex && TermAt(log, newBase.Index) == newBase.Term, "the new base is an entry of the log");
+            log.CompactedEntries += newBase.Index - log.Base.Index;
             MoveBase(log, newBase, log.Snapshot);
-            _compactedSinceMerge = true;
+            // A merge writes all remaining entries again, so it has to free at least as many.
+            _compactedSinceMerge |= log.CompactedEntries >= log.LastIndex - newBase.Index;
         }
         catch (Exception error)
         {
@@ -151,6 +154,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
             into[count++] = entry;
         }
 
+        CountRead(bytes);
         return count;
     }
 

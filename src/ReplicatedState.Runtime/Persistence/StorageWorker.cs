@@ -20,6 +20,10 @@ namespace ReplicatedState.Runtime.Persistence;
 internal sealed class StorageWorker : ISpinningActor
 {
     private const long Idle = long.MaxValue;
+
+    /// <summary>Maintenance frees memory and disk space, so writes that never pause postpone it only for this long.</summary>
+    private const long MaintenanceDelayMaxUs = 20_000;
+
     private readonly NodeContext _node;
     private readonly NodeMetrics _metrics;
     private readonly ILogStore _store;
@@ -32,6 +36,7 @@ internal sealed class StorageWorker : ISpinningActor
     private readonly long _batchDelayMaxUs;
     private IWakeHandle? _wake;
     private long _writingSinceUs = Idle;
+    private long? _busySinceUs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
 
@@ -101,6 +106,9 @@ internal sealed class StorageWorker : ISpinningActor
 
             if (waiting.IsEmpty)
                 return _maintaining && (_maintaining = Maintain());
+            if (_node.Clock.MonotonicUs - _busySinceUs >= MaintenanceDelayMaxUs)
+                Maintain();
+            _busySinceUs ??= _node.Clock.MonotonicUs;
             while (!waiting.IsEmpty)
                 waiting = waiting[Execute(waiting[..Math.Min(_batchMax, waiting.Length)])..];
             _maintaining = true;
@@ -122,6 +130,7 @@ internal sealed class StorageWorker : ISpinningActor
     {
         Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
         bool hasMore = _store.Maintain();
+        _busySinceUs = null;
         Volatile.Write(ref _writingSinceUs, Idle);
         return hasMore;
     }

@@ -38,4 +38,7 @@ internal sealed class GroupLog(GroupId group, int slot)
     {
         public LogPosition Value => value;
     }
+
+    /// <summary>The entries that were compacted since the last merge began. Storage thread only.</summary>
+    public ulong CompactedEntries { get; set; }
 }

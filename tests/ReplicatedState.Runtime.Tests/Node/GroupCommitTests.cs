@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -37,5 +38,27 @@ public sealed class GroupCommitTests
         cluster.RunUntil(() => calls.All(call => call.IsComplete));
 
         Assert.Equal(syncs, node.Store.Syncs - before);
+    }
+
+    [Fact]
+    public void Writes_that_never_pause_do_not_starve_maintenance()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Nodes[0];
+        var seen = new List<long>();
+        node.Store.Writing = () =>
+        {
+            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1000);
+            seen.Add(node.Store.Maintenances);
+            Entry[] entries = [new((ulong)seen.Count, 1, EntryKind.NoOp, 0, default)];
+            Persist next = Persist.OfFirstEntries(new HardState(1, default, 0), entries, replaceFrom: null);
+            if (seen.Count < 100)
+                node.Running!.RunningParts.Storage.Post(new() { Kind = StorageMailKind.Bootstrap, Group = new(99), Operation = next });
+        };
+
+        node.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => seen.Count >= 100);
+
+        Assert.InRange(seen[99] - seen[0], 4, 5);
     }
 }

@@ -23,6 +23,8 @@ internal sealed class KeptLogStore : ILogStore
 
     public long Syncs { get; private set; }
 
+    public long Maintenances { get; private set; }
+
     /// <summary>Called before each write.</summary>
     public Action? Writing { get; set; }
 
@@ -78,7 +80,11 @@ internal sealed class KeptLogStore : ILogStore
 
     public ulong TermAt(GroupId group, ulong index) => _inner.TermAt(group, index);
 
-    public bool Maintain() => false;
+    public bool Maintain()
+    {
+        Maintenances++;
+        return false;
+    }
 
     public void Dispose()
     {

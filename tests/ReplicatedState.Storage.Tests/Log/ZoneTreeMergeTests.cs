@@ -1,0 +1,83 @@
+using System.Reflection;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Storage.ZoneTree;
+using static ReplicatedState.Storage.Tests.Log.Operations;
+
+namespace ReplicatedState.Storage.Tests.Log;
+
+/// <summary>When the store merges, and what it keeps in memory meanwhile.</summary>
+public sealed class ZoneTreeMergeTests : IDisposable
+{
+    private const int EntryBytes = 4096;
+    private static readonly GroupId Group = new(7);
+    private readonly TemporaryDirectory _directory = new();
+    private ulong _written;
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task Writes_wait_for_a_merge_that_they_have_outrun()
+    {
+        using var disk = new ManualResetEventSlim();
+        using ZoneTreeLogStore store = Open(new() { FrozenBytesMax = 4 * EntryBytes }, onMerge: disk.Wait);
+        Task writing = Task.Factory.StartNew(() => Write(store, 30), TaskCreationOptions.LongRunning);
+
+        SpinWait.SpinUntil(() => Volatile.Read(ref _written) >= 8, TimeSpan.FromSeconds(60));
+        await Task.WhenAny(writing, Task.Delay(500));
+        ulong held = Volatile.Read(ref _written);
+        disk.Set();
+        await writing;
+
+        Assert.Equal((8UL, 30), (held, store.Read(Group, 1, new Entry[40], long.MaxValue)));
+    }
+
+    [Fact]
+    public void Compaction_causes_a_merge_once_it_frees_half_of_the_entries()
+    {
+        bool hasMerged = false;
+        using ZoneTreeLogStore store = Open(new() { MergeOnOwnThread = false }, onMerge: () => hasMerged = true);
+        Write(store, 10);
+        store.SetSnapshot(Group, Snapshot(10, 1));
+
+        for (ulong index = 1; index <= 5; index++)
+        {
+            store.Compact(Group, new LogPosition(index, 1));
+            store.Sync();
+            store.Maintain();
+            Assert.Equal(index == 5, hasMerged);
+        }
+    }
+
+    private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)
+    {
+        IDisk disk = DispatchProxy.Create<IDisk, WatchedDisk>();
+        ((WatchedDisk)disk).OnSegment = onMerge;
+        return ZoneTreeLogStore.Open(disk, _directory, options with { SegmentBytes = EntryBytes, ZeroFillBytes = 16 * 1024 });
+    }
+
+    private void Write(ZoneTreeLogStore store, ulong entries)
+    {
+        store.Write(Group, HardState(1, 0, 0));
+        for (ulong index = 1; index <= entries; index++)
+        {
+            store.Write(Group, Append(Entry(index, 1, new string('x', EntryBytes))));
+            store.Sync();
+            store.Maintain();
+            Volatile.Write(ref _written, index);
+        }
+    }
+
+    /// <summary>The local disk, which tells when a file of a merged segment is opened.</summary>
+    public class WatchedDisk : DispatchProxy
+    {
+        public Action OnSegment { get; set; } = null!;
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (args is [string path, FileOpenMode] && Path.GetExtension(path) == ".z")
+                OnSegment();
+            return targetMethod!.Invoke(LocalDisk.ForThisSystem(), args);
+        }
+    }
+}
