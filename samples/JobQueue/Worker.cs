@@ -4,25 +4,17 @@ using ReplicatedState.AspNetCore;
 namespace JobQueueSample;
 
 /// <summary>Runs the due jobs, on the leader only. If a call to the cluster throws, the base class starts the loop again.</summary>
-internal sealed class Worker(
-    IJobsClient jobs, Mailer mailer, IHostApplicationLifetime host, IConsensusService consensus, ILogger<Worker> logger)
+internal sealed class Worker(IJobsClient jobs, Mailer mailer, IConsensusService consensus, ILogger<Worker> logger)
     : LeaderElectedBackgroundService(consensus, logger)
 {
     protected override async Task ExecuteAsync(long fencingNumber, CancellationToken leadership)
     {
-        try
+        while (true)
         {
-            while (true)
-            {
-                await WaitForJobAsync(leadership);
-                // The attempt's number fences the result: the machine ignores a former leader that reports late.
-                if (await jobs.TakeAsync(leadership) is { } job)
-                    await jobs.FinishAsync(job.Id, job.Attempt, await AttemptAsync(job, leadership), leadership);
-            }
-        }
-        catch (OperationCanceledException) when (host.ApplicationStopping.IsCancellationRequested)
-        {
-            // When the application stops, watches end before the leadership does.
+            await WaitForJobAsync(leadership);
+            // The attempt's number fences the result: the machine ignores a former leader that reports late.
+            if (await jobs.TakeAsync(leadership) is { } job)
+                await jobs.FinishAsync(job.Id, job.Attempt, await AttemptAsync(job, leadership), leadership);
         }
     }
 

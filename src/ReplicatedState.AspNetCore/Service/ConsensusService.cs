@@ -16,6 +16,9 @@ internal sealed class ConsensusService(ConsensusParts parts, string? group) : IC
 {
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1_000 };
 
+    /// <summary>Whether the application has begun to stop, which ends watches before it ends hosted services.</summary>
+    public bool IsStopping => parts.Client.Options.WatchesEnd.IsCancellationRequested;
+
     /// <inheritdoc/>
     public string NodeId => parts.Configuration.NodeName;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Service;
 
 namespace ReplicatedState.AspNetCore;
 
@@ -82,7 +83,8 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
                 await ExecuteAsync((long)term, leadership).ConfigureAwait(false);
                 return;
             }
-            catch (OperationCanceledException) when (leadership.IsCancellationRequested)
+            catch (OperationCanceledException)
+                when (leadership.IsCancellationRequested || _consensus is ConsensusService { IsStopping: true })
             {
                 return;
             }
