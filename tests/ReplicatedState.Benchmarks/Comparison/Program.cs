@@ -24,7 +24,7 @@ foreach (Cluster cluster in clusters)
 {
     // Writes every key, and lets the just-in-time compiler finish.
     Console.Error.WriteLine($"warming up {cluster.Name}");
-    await Load.MeasureAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(12));
+    await Load.MeasureAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(20));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
         await Load.MeasureAsync(cluster, step, TimeSpan.FromSeconds(2));
 }

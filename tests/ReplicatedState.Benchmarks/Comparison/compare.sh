@@ -2,10 +2,10 @@
 # Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
 # Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [TMPDIR=/var/tmp] compare.sh [rounds]
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is the length of one measurement, and TMPDIR is on the measured disk.
-# The systems grpc and tcp are this project; so are journal (tcp with that store) and native (tcp, compiled ahead of time).
+# The systems grpc and tcp are this project; so are journal (tcp with that store) and native (journal, compiled ahead of time).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp native dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
@@ -36,7 +36,7 @@ run() {
   case $1 in
     grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
     journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
-    native) exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
+    native) CONSENSUS_STORAGE__TYPE=journal exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
     hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;
     etcd) exec etcd --name "n$2" --data-dir "$data/$1$2" --logger zap --log-level error \
       --listen-client-urls "$url:$(($3 + $2))" --advertise-client-urls "$url:$(($3 + $2))" \
