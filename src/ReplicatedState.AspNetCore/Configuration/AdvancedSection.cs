@@ -42,4 +42,7 @@ public sealed class AdvancedSection
     /// after writes.
     /// </summary>
     public TimeSpan GcInterval { get; set; }
+
+    /// <summary>Whether SIGUSR1 drains the node, on Linux. Default: false, which leaves the signal to the application.</summary>
+    public bool DrainOnSignal { get; set; }
 }

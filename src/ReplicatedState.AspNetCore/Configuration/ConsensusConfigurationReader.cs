@@ -22,7 +22,7 @@ internal static class ConsensusConfigurationReader
         {
             var seen = new Dictionary<string, ConfiguredValue>();
             peers.Begin(layer.Where(static value => KeyName.Normalize(value.Segments[0]) == PeersPath));
-            foreach (ConfiguredValue value in DiscoveryRules.JoinEndpoints(layer))
+            foreach (ConfiguredValue value in layer)
             {
                 if (!seen.TryAdd(value.NormalizedPath, value) && seen[value.NormalizedPath].Text != value.Text)
                     report.Refuse(

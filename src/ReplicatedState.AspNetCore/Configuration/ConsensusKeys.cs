@@ -62,6 +62,7 @@ internal static class ConsensusKeys
             "advanced.enable_auto_compaction",
             o => o.Advanced.EnableAutoCompaction,
             (o, v) => o.Advanced.EnableAutoCompaction = v).Live(),
+        Switch("advanced.drain_on_signal", o => o.Advanced.DrainOnSignal, (o, v) => o.Advanced.DrainOnSignal = v),
         Time("advanced.compaction_interval", o => o.Advanced.CompactionInterval, (o, v) => o.Advanced.CompactionInterval = v).Live(),
         Size("advanced.max_memory_usage", o => o.Advanced.MaxMemoryUsage, (o, v) => o.Advanced.MaxMemoryUsage = v).Live(),
         Time("advanced.gc_interval", o => o.Advanced.GcInterval, (o, v) => o.Advanced.GcInterval = v).Live(),

@@ -38,17 +38,6 @@ internal static class DiscoveryRules
             report.Warn($"discovery.expected_nodes: {discovery.ExpectedNodes} is even: one node fewer tolerates as many losses");
     }
 
-    /// <summary>Joins the items of <c>discovery.endpoints</c> in one source, so that a later source replaces the whole list.</summary>
-    public static IEnumerable<ConfiguredValue> JoinEndpoints(IReadOnlyList<ConfiguredValue> layer)
-    {
-        ConfiguredValue[] items = [.. layer.Where(static value =>
-            value.NormalizedPath.Split('.') is ["discovery", "endpoints", var index] && index.All(char.IsAsciiDigit))];
-        if (items.Length == 0)
-            return layer;
-        string joined = string.Join(',', items.Select(static item => item.Text));
-        return layer.Except(items).Append(new ConfiguredValue(["discovery", "endpoints"], joined, items[0].Origin));
-    }
-
     public static void SetEndpoints(DiscoverySection discovery, string text)
     {
         discovery.Endpoints.Clear();

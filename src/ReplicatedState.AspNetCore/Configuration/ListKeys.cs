@@ -3,7 +3,7 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// <summary>Keys whose value is a list, or a text with commas. A list in a later source replaces the whole earlier one.</summary>
 internal static class ListKeys
 {
-    private static readonly string[] Paths = ["election.preferred_zones"];
+    private static readonly string[] Paths = ["discovery.endpoints", "election.preferred_zones"];
 
     /// <summary>Turns the items of each list in one source into one text.</summary>
     public static List<ConfiguredValue> Join(List<ConfiguredValue> source)

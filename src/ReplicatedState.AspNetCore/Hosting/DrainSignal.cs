@@ -1,13 +1,15 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Hosting;
 
 /// <summary>Drains the node on SIGUSR1. With a signal, a container's preStop hook needs neither an HTTP client nor credentials.</summary>
-internal sealed partial class DrainSignal(ReplicatedNode node, ILogger<DrainSignal> logger) : IHostedService, IDisposable
+internal sealed partial class DrainSignal(ReplicatedNode node, NodeConfiguration configuration, ILogger<DrainSignal> logger)
+    : IHostedService, IDisposable
 {
     private const PosixSignal SigUsr1 = (PosixSignal)10;
     private PosixSignalRegistration? _registration;
@@ -16,7 +18,7 @@ internal sealed partial class DrainSignal(ReplicatedNode node, ILogger<DrainSign
     public Task StartAsync(CancellationToken cancellationToken)
     {
         // The number is that of Linux.
-        if (OperatingSystem.IsLinux())
+        if (OperatingSystem.IsLinux() && configuration.Options.Advanced.DrainOnSignal)
             _registration = PosixSignalRegistration.Create(SigUsr1, Drain);
         return Task.CompletedTask;
     }

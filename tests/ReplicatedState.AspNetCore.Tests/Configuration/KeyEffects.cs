@@ -57,6 +57,7 @@ internal static class KeyEffects
         new("advanced.enable_read_index", "false", e => e.Node.Advanced.ReadIndex, false),
         new("advanced.enable_auto_snapshot", "false", e => e.Node.Advanced.AutoSnapshot, false),
         new("advanced.enable_auto_compaction", "false", e => e.Node.Advanced.AutoCompaction, false),
+        new("advanced.drain_on_signal", "true", e => e.Configuration.Options.Advanced.DrainOnSignal, true),
         new("advanced.compaction_interval", "1h", e => e.Node.Advanced.CompactionIntervalMs, 3_600_000L),
         new("advanced.max_memory_usage", "1GiB", e => e.Node.Advanced.MemoryBytesMax, 1L << 30),
         new("advanced.gc_interval", "5m", e => e.Node.Advanced.MaintenanceIntervalMs, 300_000L),

@@ -83,7 +83,8 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
     [SkippableFact]
     public async Task A_node_that_waits_for_peers_accepts_service_links_and_signals()
     {
-        Image image = (await images.OfTemplateAsync(feed)).With("CONSENSUS_NODE_ID=a", "CONSENSUS_PEERS=a=a:7000,b=b:7000,c=c:7000");
+        Image image = (await images.OfTemplateAsync(feed))
+            .With("CONSENSUS_NODE_ID=a", "CONSENSUS_PEERS=a=a:7000,b=b:7000,c=c:7000", "CONSENSUS_ADVANCED__DRAIN_ON_SIGNAL=true");
         foreach (string service in (string[])["CONSENSUS", "CONSENSUS_NODES", "CONSENSUS_HTTP"])
             image = image.With(
                 $"{service}_SERVICE_HOST=192.0.2.1", $"{service}_SERVICE_PORT=80", $"{service}_SERVICE_PORT_HTTP=80",

@@ -92,6 +92,7 @@ spec:
             - { name: CONSENSUS_STORAGE_PATH, value: /data }
             # This store keeps no entries in memory, which matters under a memory limit.
             - { name: CONSENSUS_STORAGE__TYPE, value: journal }
+            - { name: CONSENSUS_ADVANCED__DRAIN_ON_SIGNAL, value: "true" }
             - { name: ASPNETCORE_HTTP_PORTS, value: "8080" }
           # Only readiness depends on other nodes: restarting this one wouldn't bring a majority back.
           startupProbe:
