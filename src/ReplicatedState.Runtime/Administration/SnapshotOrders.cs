@@ -11,8 +11,10 @@ internal sealed class SnapshotOrders(NodeContext node)
     /// <summary>Requests a snapshot until there is one that contains everything that was applied when it was ordered.</summary>
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica replica, GroupStatus status, long nowMs)
     {
+        // The status may be a tick old, and lack a write that the caller has just seen acknowledged.
+        ulong applied = status.HaltReason is null ? replica.Parts.Apply.Through : status.Applied;
         if (open.SnapshotIndex == 0)
-            (open.SnapshotIndex, open.TroubleBefore) = (Math.Max(status.Applied, open.Order.IndexMin), status.SnapshotTrouble);
+            (open.SnapshotIndex, open.TroubleBefore) = (Math.Max(applied, open.Order.IndexMin), status.SnapshotTrouble);
         if (open.SnapshotIndex == 0)
             return null;
         if (status.SnapshotIndex >= open.SnapshotIndex)

@@ -55,8 +55,8 @@ internal sealed class ApplyLoop : IApplyObserver
         Through = applied;
     }
 
-    /// <summary>The last committed index, up to which entries are applied.</summary>
-    public ulong Through { get; private set; }
+    /// <summary>The last committed index, up to which entries are applied. Any thread reads it.</summary>
+    public ulong Through { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>True while a snapshot is about to replace the state, so that nothing is applied to the old one.</summary>
     public bool IsSuspended { get; set; }
