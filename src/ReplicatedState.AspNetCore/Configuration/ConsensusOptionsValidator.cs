@@ -60,6 +60,8 @@ internal static class ConsensusOptionsValidator
                 + "because HTTP/2 without TLS can't share one with HTTP/1.1");
         if (IPAddress.TryParse(options.AdvertiseAddr, out IPAddress? advertised) && IsWildcard(advertised))
             report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' is no address that other nodes can reach");
+        if (options.AdvertiseAddr.Count(':') == 1 || options.AdvertiseAddr.Contains("]:", StringComparison.Ordinal))
+            report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' must be a host alone; the port is advertise_port");
         if (options.AdvertiseHttp.Length > 0 && !IsHostAndPort(options.AdvertiseHttp))
             report.Refuse($"advertise_http: '{options.AdvertiseHttp}' is no host:port");
     }

@@ -10,6 +10,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
 {
     private readonly ProviderClient _client = new(options, "X-Consul-Token", () => ProviderClient.TokenOf(options));
     private ulong _index;
+    private string? _id;
     private bool _isRegistered;
 
     private string Instances => PathOf($"health/service/{options.ServiceName}?passing=true");
@@ -39,11 +40,12 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     /// <inheritdoc/>
     public async Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken)
     {
+        _id = $"{options.ServiceName}-{nodeId}-{string.Concat(address.Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '-'))}";
         if (_isRegistered)
         {
             try
             {
-                await PutAsync($"check/pass/service:{IdOf(nodeId)}", null, cancellationToken).ConfigureAwait(false);
+                await PutAsync($"check/pass/service:{_id}", null, cancellationToken).ConfigureAwait(false);
                 return;
             }
             catch (HttpRequestException refusal) when (refusal.StatusCode is not null)
@@ -56,7 +58,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
         string ttl = $"{(long)options.Ttl.TotalMilliseconds}ms";
         var service = new JsonObject
         {
-            ["ID"] = IdOf(nodeId),
+            ["ID"] = _id,
             ["Name"] = options.ServiceName,
             ["Address"] = place.IdnHost,
             ["Port"] = place.Port,
@@ -64,13 +66,13 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
         };
         await PutAsync("service/register", service, cancellationToken).ConfigureAwait(false);
         // An agent may keep the critical status that the node's last process left.
-        await PutAsync($"check/pass/service:{IdOf(nodeId)}", null, cancellationToken).ConfigureAwait(false);
+        await PutAsync($"check/pass/service:{_id}", null, cancellationToken).ConfigureAwait(false);
         _isRegistered = true;
     }
 
     /// <inheritdoc/>
     public Task DeregisterAsync(string nodeId, CancellationToken cancellationToken) =>
-        PutAsync($"service/deregister/{IdOf(nodeId)}", null, cancellationToken);
+        _id is null ? Task.CompletedTask : PutAsync($"service/deregister/{_id}", null, cancellationToken);
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
@@ -79,8 +81,6 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     private static string AddressOf(JsonNode instance) => NodeAddresses.HostAndPort(
         (string?)instance["Service"]?["Address"] is { Length: > 0 } host ? host : (string?)instance["Node"]?["Address"] ?? "",
         (int?)instance["Service"]?["Port"] ?? 0);
-
-    private string IdOf(string nodeId) => $"{options.ServiceName}-{nodeId}";
 
     private Task<JsonNode> PutAsync(string path, JsonNode? body, CancellationToken cancellation) =>
         _client.CallAsync(HttpMethod.Put, PathOf($"agent/{path}"), body, cancellation);

@@ -28,12 +28,13 @@ internal sealed class DiscoveryService(
     {
         string address = configuration.Addresses.AdvertisedPeer;
         int port = int.Parse(address.AsSpan(address.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
+        bool isIPv6 = address.StartsWith('[') || configuration.Options.BindAddr.Contains(':', StringComparison.Ordinal);
         INodeDiscovery? builtIn = _options.Type switch
         {
             "dns" => new DnsDiscovery(_options, port),
             "etcd" => new EtcdDiscovery(_options),
             "consul" => new ConsulDiscovery(_options),
-            "kubernetes" => new KubernetesDiscovery(_options, port, ServiceAccount.OfThisPod()),
+            "kubernetes" => new KubernetesDiscovery(_options, port, ServiceAccount.OfThisPod()) { PrefersIPv6 = isIPv6 },
             _ => null,
         };
         using var owned = builtIn as IDisposable;

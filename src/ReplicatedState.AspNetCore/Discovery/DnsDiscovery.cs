@@ -25,30 +25,43 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         }
 
         IDnsQueryResponse services = await QueryAsync(options.ServiceName, QueryType.SRV, cancellationToken).ConfigureAwait(false);
-        ThrowIfFailed(options.ServiceName, services);
-        var found = new List<string>();
-        foreach (SrvRecord service in services.Answers.SrvRecords().Where(static service => service.Target.Value != "."))
+        string[][] targets = await Task.WhenAll(services.Answers.SrvRecords()
+            .Where(static service => service.Target.Value != ".")
+            .Select(service => AddressesOfAsync(service, cancellationToken))).ConfigureAwait(false);
+        return [.. targets.SelectMany(static addresses => addresses)];
+    }
+
+    /// <summary>A target that can't be resolved stays in the list, as a node that doesn't answer. It must not hide the others.</summary>
+    private async Task<string[]> AddressesOfAsync(SrvRecord service, CancellationToken cancellation)
+    {
+        IPAddress[] hosts;
+        try
         {
-            IPAddress[] hosts = await ResolveAsync(service.Target, cancellationToken).ConfigureAwait(false);
-            // A target without an address stays in the list, as a node that doesn't answer.
-            found.AddRange(hosts
-                .Select(static host => host.ToString())
-                .DefaultIfEmpty(service.Target.Value.TrimEnd('.'))
-                .Select(host => NodeAddresses.HostAndPort(host, service.Port)));
+            hosts = await ResolveAsync(service.Target, cancellation).ConfigureAwait(false);
+        }
+        catch (IOException)
+        {
+            hosts = [];
         }
 
-        return found;
+        return [.. hosts
+            .Select(static host => host.ToString())
+            .DefaultIfEmpty(service.Target.Value.TrimEnd('.'))
+            .Select(host => NodeAddresses.HostAndPort(host, service.Port))];
     }
 
     private async Task<IPAddress[]> ResolveAsync(string name, CancellationToken cancellation)
     {
-        IDnsQueryResponse[] answers = await Task
-            .WhenAll(QueryAsync(name, QueryType.A, cancellation), QueryAsync(name, QueryType.AAAA, cancellation))
-            .ConfigureAwait(false);
-        IPAddress[] hosts = [.. answers.SelectMany(static answer => answer.Answers.OfType<AddressRecord>()).Select(static a => a.Address)];
-        // Some servers refuse the family for which they have no record.
+        Task<IDnsQueryResponse>[] queries = [QueryAsync(name, QueryType.A, cancellation), QueryAsync(name, QueryType.AAAA, cancellation)];
+        Task both = Task.WhenAll(queries);
+        await both.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        IPAddress[] hosts = [.. queries
+            .Where(static query => query.IsCompletedSuccessfully)
+            .SelectMany(static query => query.Result.Answers.OfType<AddressRecord>())
+            .Select(static record => record.Address)];
+        // Some servers refuse or ignore the family for which they have no record. So a failure counts only without any address.
         if (hosts.Length == 0)
-            Array.ForEach(answers, answer => ThrowIfFailed(name, answer));
+            await both.ConfigureAwait(false);
         return hosts;
     }
 
@@ -56,7 +69,11 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
     {
         try
         {
-            return await (_client ??= CreateClient()).QueryAsync(name, type, QueryClass.IN, cancellation).ConfigureAwait(false);
+            _client ??= CreateClient();
+            IDnsQueryResponse answer = await _client.QueryAsync(name, type, QueryClass.IN, cancellation).ConfigureAwait(false);
+            return answer.HasError && answer.Header.ResponseCode != DnsHeaderResponseCode.NotExistentDomain
+                ? throw new IOException($"the name server answers '{answer.ErrorMessage}' for {name}")
+                : answer;
         }
         catch (DnsResponseException failure)
         {
@@ -72,11 +89,5 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         // A silent server must leave time for the next one.
         (lookup.UseCache, lookup.Retries, lookup.Timeout) = (false, 0, options.Timeout / 5);
         return new LookupClient(lookup);
-    }
-
-    private static void ThrowIfFailed(string name, IDnsQueryResponse answer)
-    {
-        if (answer.HasError && answer.Header.ResponseCode != DnsHeaderResponseCode.NotExistentDomain)
-            throw new IOException($"the name server answers '{answer.ErrorMessage}' for {name}");
     }
 }

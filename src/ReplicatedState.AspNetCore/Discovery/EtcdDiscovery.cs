@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 namespace ReplicatedState.AspNetCore.Discovery;
 
 /// <summary>
-/// Keeps each node's address in etcd, in the key <c>/namespace/service/node</c> under a lease. It uses the JSON gateway of API v3, which
-/// writes bytes in Base64 and 64-bit numbers as strings, and omits zeros.
+/// Keeps each node's address in etcd, in the key <c>/namespace/service/node@address</c> under a lease. It uses the JSON gateway of API v3,
+/// which writes bytes in Base64 and 64-bit numbers as strings, and omits zeros.
 /// </summary>
 internal sealed class EtcdDiscovery : INodeDiscovery, IDisposable
 {
@@ -60,7 +60,7 @@ internal sealed class EtcdDiscovery : INodeDiscovery, IDisposable
         }
 
         // Every put wakes all watches, so a key that is in place isn't written again.
-        string key = Encode($"{_folder}/{nodeId}");
+        string key = Encode($"{_folder}/{nodeId}@{address}");
         JsonNode present = await CallAsync("kv/range", new() { ["key"] = key }, cancellationToken).ConfigureAwait(false);
         if (!ProviderClient.Items(present["kvs"]).Any(entry => (string?)entry["lease"] == _lease))
             await CallAsync("kv/put", new() { ["key"] = key, ["value"] = Encode(address), ["lease"] = _lease }, cancellationToken)
@@ -100,8 +100,15 @@ internal sealed class EtcdDiscovery : INodeDiscovery, IDisposable
 
         if (_options.Username.Length > 0)
         {
-            var user = new JsonObject { ["name"] = _options.Username, ["password"] = _options.Password };
-            _token = (string?)(await PostAsync("auth/authenticate", user).ConfigureAwait(false))["token"] ?? "";
+            try
+            {
+                var user = new JsonObject { ["name"] = _options.Username, ["password"] = _options.Password };
+                _token = (string?)(await PostAsync("auth/authenticate", user).ConfigureAwait(false))["token"] ?? "";
+            }
+            catch (HttpRequestException refusal) when (refusal.Message.Contains("authentication is not enabled", StringComparison.Ordinal))
+            {
+                // Credentials are rolled out before etcd asks for them.
+            }
         }
 
         return await PostAsync(method, request).ConfigureAwait(false);

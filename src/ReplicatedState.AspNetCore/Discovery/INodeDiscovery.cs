@@ -20,6 +20,7 @@ public interface INodeDiscovery
     Task<bool> WaitForChangeAsync(CancellationToken cancellationToken) => Task.FromResult(false);
 
     /// <summary>Registers this node, or renews its registration: at the start, and after each third of <c>discovery.ttl</c>.</summary>
+    /// <remarks>Keep one entry for each address. An empty node must not hide a member of its name, or it may form a new cluster.</remarks>
     /// <param name="nodeId">The node's name.</param>
     /// <param name="address">Its advertised address, <c>host:port</c>.</param>
     /// <param name="cancellationToken">Cancelled after <c>discovery.timeout</c>.</param>

@@ -17,6 +17,9 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
     private string _slices = "";
     private string _version = "";
 
+    /// <summary>A dual-stack service lists each pod twice, and the nodes may listen on only one family.</summary>
+    public bool PrefersIPv6 { get; init; }
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
@@ -25,8 +28,12 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
         _version = VersionOf(list);
         return [.. ProviderClient.Items(list["items"])
             .SelectMany(static slice => ProviderClient.Items(slice["endpoints"]))
-            .SelectMany(static endpoint => ProviderClient.Items(endpoint["addresses"]).Take(1)) // the API defines only the first
-            .Select(host => NodeAddresses.HostAndPort(host.ToString(), port))];
+            .SelectMany(static endpoint => ProviderClient.Items(endpoint["addresses"])
+                .Take(1) // the API defines only the first
+                .Select(host => (Pod: (string?)endpoint["targetRef"]?["name"], Host: host.ToString())))
+            .GroupBy(static entry => entry.Pod ?? entry.Host, static entry => entry.Host)
+            .SelectMany(pod => pod.Any(IsOfOwnFamily) ? pod.Where(IsOfOwnFamily) : pod)
+            .Select(host => NodeAddresses.HostAndPort(host, port))];
     }
 
     /// <inheritdoc/>
@@ -50,6 +57,8 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
 
     private static string VersionOf(JsonNode? resource) => (string?)resource?["metadata"]?["resourceVersion"]
         ?? throw new InvalidDataException("the answer isn't that of Kubernetes: check discovery.endpoints");
+
+    private bool IsOfOwnFamily(string host) => host.Contains(':', StringComparison.Ordinal) == PrefersIPv6;
 
     /// <summary>Returns true at the first change, and false if the server ends the watch before.</summary>
     private async Task<bool> WatchAsync(CancellationToken cancellation)

@@ -77,6 +77,7 @@ internal sealed class ProviderClient : IDisposable
         int server = Volatile.Read(ref _current);
         using var request = new HttpRequestMessage(method, new Uri(_servers[server], path));
         request.Content = body is null ? null : new StringContent(body.ToJsonString(), Encoding.UTF8, "application/json");
+        request.Headers.UserAgent.ParseAdd("ReplicatedState");
         string token = _token();
         if (token.Any(char.IsControl))
             throw new InvalidDataException("the token must be one line");

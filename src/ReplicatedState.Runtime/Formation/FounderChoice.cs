@@ -77,7 +77,8 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
         string found = $"discovery found {(listed.Count == 0 ? "no address" : string.Join(", ", listed))}";
         int expected = node.Options.ExpectedNodes;
         if (expected == 0)
-            return $"{found}; waiting for a cluster to join. To form a new one, set discovery.expected_nodes, with bootstrap: auto.";
+            return $"{found}; waiting for a cluster to join. To form a new one, set discovery.expected_nodes. "
+                + "If it is set, 'bootstrap: never' overrides it: use 'auto' until the cluster exists.";
         if (names.Distinct().Count() < names.Length)
             return $"{found}; two nodes have the same node_id.";
         if (names.Length > expected)

@@ -30,6 +30,21 @@ internal sealed class PeerSearch(NodeContext node, AddressBook book, PeerRegistr
             return false;
         }
 
+        Search(cluster);
+        return true;
+    }
+
+    /// <summary>Ends all probes.</summary>
+    public void Close()
+    {
+        foreach ((_, IPeerLink link) in _probes)
+            link.Dispose();
+        _probes.Clear();
+    }
+
+    /// <summary>A method of its own, because its closures would be allocated at rest too.</summary>
+    private void Search(SystemState cluster)
+    {
         Probe([.. book.Listed.Where(address => !IsMemberAt(cluster, address))]);
         // A connection that works stays, whatever discovery lists.
         var found = Found.Where(known => peers.At(known.Node.Name, known.Address)?.Greeting?.Node == known.Node.Node).ToList();
@@ -40,15 +55,6 @@ internal sealed class PeerSearch(NodeContext node, AddressBook book, PeerRegistr
         }
 
         Found = found;
-        return true;
-    }
-
-    /// <summary>Ends all probes.</summary>
-    public void Close()
-    {
-        foreach ((_, IPeerLink link) in _probes)
-            link.Dispose();
-        _probes.Clear();
     }
 
     private void Probe(List<string> addresses)

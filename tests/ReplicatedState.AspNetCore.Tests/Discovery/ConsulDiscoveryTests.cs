@@ -61,4 +61,18 @@ public sealed class ConsulDiscoveryTests
             await first.WaitForChangeAsync(default).WaitAsync(Eventually.Patience);
         Assert.Equal(["[::1]:80"], await first.FindAsync(default));
     }
+
+    [Fact]
+    public async Task Nodes_of_one_name_neither_hide_nor_deregister_each_other()
+    {
+        await using var consul = new FakeConsul();
+        await consul.StartAsync();
+        var options = new DiscoverySection { Endpoints = { consul.Url }, Token = FakeConsul.Token };
+        using ConsulDiscovery member = new(options), stranger = new(options);
+        await member.RegisterAsync("n1", "a:1", default);
+        await stranger.RegisterAsync("n1", "b:1", default);
+        Assert.Equal(["a:1", "b:1"], (await stranger.FindAsync(default)).Order());
+        await stranger.DeregisterAsync("n1", default);
+        Assert.Equal(["a:1"], await member.FindAsync(default));
+    }
 }

@@ -50,4 +50,11 @@ public sealed class DiscoveryRulesTests
             ("discovery.type", "custom"), ("discovery.expected_nodes", "3"));
         Assert.Equal(("n1", 0), (parts.Node.Name, parts.Node.ExpectedNodes));
     }
+
+    [Theory]
+    [InlineData("node.test:7000")]
+    [InlineData("[::1]:7000")]
+    [InlineData("http://node.test")]
+    public void An_advertised_address_that_is_more_than_a_host_is_refused(string address) =>
+        Configured.Environment(("CONSENSUS_ADVERTISE_ADDR", address)).RefusedWith("the port is advertise_port");
 }

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using ReplicatedState.AspNetCore.Discovery;
+using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 
 namespace ReplicatedState.AspNetCore.Tests.Discovery;
@@ -48,6 +50,22 @@ public sealed class DnsDiscoveryTests
         Assert.Equal(["127.0.0.9:7", "[::1]:7"], await FindAsync("Both.Test."));
         Assert.Empty(await FindAsync("unknown.test"));
         await Assert.ThrowsAsync<IOException>(() => FindAsync("refused.invalid"));
+    }
+
+    [SkippableFact]
+    public async Task Queries_that_are_refused_or_ignored_hide_no_other_address()
+    {
+        using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        await using ChildProcess dns = Serve([
+            $"--srv-host={Service},gone.invalid,9", $"--srv-host={Service},four.example,9", "--host-record=four.example,127.0.0.9",
+            $"--server=/example/127.0.0.1#{((IPEndPoint)silent.Client.LocalEndPoint!).Port}"]);
+        var provider = new DnsDiscovery(new() { Endpoints = { Server }, ServiceName = Service }, 7);
+
+        await Eventually.HoldsAsync(
+            "both targets",
+            async () => await Task.WhenAny(provider.FindAsync(default)) is { IsCompletedSuccessfully: true } found
+                && (await found).Order().SequenceEqual(["127.0.0.9:9", "gone.invalid:9"]),
+            () => dns.Output);
     }
 
     private Task<IReadOnlyList<string>> FindAsync(string name) =>

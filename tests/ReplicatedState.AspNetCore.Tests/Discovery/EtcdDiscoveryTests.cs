@@ -48,9 +48,20 @@ public sealed class EtcdDiscoveryTests : IDisposable
         await old.RegisterAsync("n1", "old:1", default);
         Assert.Equal(["old:1"], await old.FindAsync(default));
         Assert.Single((await PostAsync("lease/leases", "{}"))["leases"]!.AsArray());
-        await successor.RegisterAsync("n1", "new:1", default);
+        await successor.RegisterAsync("n1", "old:1", default);
         await old.DeregisterAsync("n1", default);
-        Assert.Equal(["new:1"], await successor.FindAsync(default));
+        Assert.Equal(["old:1"], await successor.FindAsync(default));
+    }
+
+    [SkippableFact]
+    public async Task Nodes_of_one_name_do_not_hide_each_other_and_may_have_credentials_that_etcd_does_not_ask_for()
+    {
+        await using ChildProcess etcd = await ServeAsync();
+        (_options.Username, _options.Password) = ("root", "secret");
+        using EtcdDiscovery member = new(_options), stranger = new(_options);
+        await member.RegisterAsync("n1", "a:1", default);
+        await stranger.RegisterAsync("n1", "b:1", default);
+        Assert.Equal(["a:1", "b:1"], await stranger.FindAsync(default));
     }
 
     [SkippableFact]

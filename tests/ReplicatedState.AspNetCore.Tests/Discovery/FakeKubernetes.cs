@@ -75,10 +75,16 @@ internal sealed class FakeKubernetes : IAsyncDisposable
     {
         int version = _version + 1;
         var labels = new Dictionary<string, string> { ["kubernetes.io/service-name"] = "stock" };
-        var pods = hosts.Select(static host => new { addresses = new[] { host }, conditions = new { ready = false, serving = false } });
+        var pods = hosts.Select(static host => new
+        {
+            addresses = new[] { host },
+            conditions = new { ready = false, serving = false },
+            targetRef = new { kind = "Pod", name = $"stock-{host.Split('.', ':')[^1]}" },
+        });
+        string addressType = hosts.Any(static host => host.Contains(':', StringComparison.Ordinal)) ? "IPv6" : "IPv4";
         var metadata = new { name = $"stock-{version}", @namespace = "shop", resourceVersion = $"{version}", labels };
         var slice =
-            new { kind = "EndpointSlice", apiVersion = Group, metadata, addressType = "IPv4", endpoints = hosts is [] ? null : pods };
+            new { kind = "EndpointSlice", apiVersion = Group, metadata, addressType, endpoints = hosts is [] ? null : pods };
         _slices.Enqueue((version, slice));
         _version = version;
     }

@@ -44,6 +44,16 @@ public sealed class KubernetesDiscoveryTests
         Assert.Equal(["127.0.0.9:7"], await provider.FindAsync(default));
     }
 
+    [Fact]
+    public async Task A_pod_of_a_dual_stack_service_is_listed_once()
+    {
+        await using var api = new FakeKubernetes();
+        using KubernetesDiscovery provider = await InPodAsync(api);
+        api.AddSlice("fd00::8", "fd00::9");
+        api.AddSlice("127.0.0.8");
+        Assert.Equal(["127.0.0.8:7", "[fd00::9]:7"], await provider.FindAsync(default));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
