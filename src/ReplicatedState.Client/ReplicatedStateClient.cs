@@ -44,12 +44,7 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     public IStateMachineChannel Machine(string? name = null)
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
-        string? machine = name ?? _options.Machine;
-        return _machines.GetOrAdd(machine ?? "", (_, state) =>
-        {
-            var route = new MachineRoute(state.machine, state._environment);
-            return (route, new MachineChannel(state._environment, route, route.Seen));
-        }, (machine, _environment)).Channel;
+        return EntryOf(name ?? _options.Machine).Channel;
     }
 
     /// <summary>
@@ -86,8 +81,22 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="EndpointDirectory.Find"/>
     internal IClientEndpoint? EndpointAt(string address) => _environment.Directory.Find(address);
 
+    /// <summary>The same for a machine's leader. Its calls end as soon as it is silent and another node leads.</summary>
+    internal IClientEndpoint? LeaderAt(string address, string? machine)
+    {
+        PreferredEndpoint leader = EntryOf(machine).Route.Leader;
+        leader.TryFollow(address, leader.Current);
+        return EndpointAt(address);
+    }
+
     /// <inheritdoc cref="RetryLoop.End"/>
     internal void EndRetries() => _environment.Retries.End();
+
+    private (MachineRoute Route, MachineChannel Channel) EntryOf(string? machine) => _machines.GetOrAdd(machine ?? "", static (_, state) =>
+    {
+        var route = new MachineRoute(state.machine, state._environment);
+        return (route, new MachineChannel(state._environment, route, route.Seen));
+    }, (machine, _environment));
 
     /// <summary>
     /// Starts a leader search when a node is silent. The replies of the other nodes show whether it is merely busy, or stalled or

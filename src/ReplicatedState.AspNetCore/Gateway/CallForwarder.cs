@@ -1,3 +1,4 @@
+using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -6,9 +7,9 @@ namespace ReplicatedState.AspNetCore.Gateway;
 
 /// <summary>Passes one attempt of a client's call to the leader, and its reply back. Any thread.</summary>
 /// <remarks>The call keeps the client's session and sequence number, and only the client retries. So a command is executed once.</remarks>
-/// <param name="connect">Returns the connection to a node; null if there can be none.</param>
+/// <param name="nodes">Has the connections to the other nodes.</param>
 /// <param name="clock">The clock of the calls' deadlines.</param>
-internal sealed class CallForwarder(Func<string, IClientEndpoint?> connect, IClock clock)
+internal sealed class CallForwarder(InProcessClient nodes, IClock clock)
 {
     /// <summary>Several times the results that a node keeps. Only abandoned results accumulate, and the oldest are forgotten.</summary>
     private const int CursorsMax = 4096;
@@ -28,7 +29,8 @@ internal sealed class CallForwarder(Func<string, IClientEndpoint?> connect, IClo
     {
         // The caller may be a thread of the node, which must not spend its time on opening a connection.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        IClientEndpoint? leader = connect(address);
+        IClientEndpoint? leader =
+            call.Kind == RequestKind.Page ? nodes.Client.EndpointAt(address) : nodes.Client.LeaderAt(address, call.Machine);
         leader?.Encourage();
         ValueTask<EndpointReply> sent = leader is not null
             ? leader.SendAsync(RequestOf(call), CancellationToken.None)

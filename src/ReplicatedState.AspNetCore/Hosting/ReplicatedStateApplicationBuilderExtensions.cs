@@ -161,8 +161,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
     {
         services.AddSingleton<ServerEndpoints>();
         services.AddSingleton<PeerServer>();
-        services.AddSingleton<ClientGateway>().AddSingleton(static provider =>
-            new CallForwarder(provider.GetRequiredService<InProcessClient>().Client.EndpointAt, provider.GetRequiredService<IClock>()));
+        services.AddSingleton<ClientGateway>().AddSingleton<CallForwarder>();
         services.AddSingleton<IConnectionListenerFactory, NoListenerFactory>();
         services.AddSingleton<StatsReporter>();
         services.AddSingleton<StatusReporter>();

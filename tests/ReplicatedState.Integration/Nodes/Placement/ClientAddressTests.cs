@@ -73,6 +73,23 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_follower_gives_up_on_a_silent_leader_once_another_node_leads()
+    {
+        var never = TimeSpan.FromMinutes(10);
+        (int leader, int follower) = await StartAsync((_, consensus) => consensus.Transport.KeepAliveTimeout = never);
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient visits = Trio.Connect(Trio.Balancer, options => options.AttemptTimeout = options.CallTimeout = never);
+        await visits.AddAsync();
+
+        Trio.PeerLinks[leader].DropsReplies = true;
+        Task<int> forwarded = visits.AddAsync().AsTask();
+        await Eventually.HoldsAsync("the execution", async () => await Trio.Service<IVisitsClient>(leader).CountAsync() == 2, () => "");
+        await Trio.Service<IConsensusService>(leader).StepDownAsync();
+
+        Assert.Equal(2, await forwarded.WaitAsync(Eventually.Patience));
+    }
+
+    [Fact]
     public async Task A_client_reconnects_if_the_balancer_gave_it_a_node_that_is_cut_off()
     {
         (_, int follower) = await StartAsync();
