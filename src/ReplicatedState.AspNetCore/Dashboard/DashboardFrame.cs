@@ -7,6 +7,7 @@ namespace ReplicatedState.AspNetCore.Dashboard;
 
 /// <summary>Everything that the page shows of one group at one moment. Only the page of the same release reads it.</summary>
 /// <param name="Node">The node that serves the page.</param>
+/// <param name="Path">The page's path on a node, without what a proxy puts before it.</param>
 /// <param name="Group">The shown group.</param>
 /// <param name="Caller">The viewer's name.</param>
 /// <param name="Refusal">Why the viewer may not transfer leadership or take snapshots; null for an operator.</param>
@@ -19,6 +20,7 @@ namespace ReplicatedState.AspNetCore.Dashboard;
 /// <param name="Events">The last events.</param>
 internal sealed record DashboardFrame(
     string Node,
+    string Path,
     string Group,
     string? Caller,
     string? Refusal,

@@ -52,6 +52,7 @@ internal sealed class DashboardRequests(
 
     private async IAsyncEnumerable<string> FramesAsync(HttpContext context, string group, [EnumeratorCancellation] CancellationToken end)
     {
+        string path = context.Request.Path.ToUriComponent().TrimEnd('/')[..^"stream".Length];
         var log = new LogEnds(new ClusterAdmin(node));
         while (!end.IsCancellationRequested)
         {
@@ -65,6 +66,7 @@ internal sealed class DashboardRequests(
             events.CheckConnections(() => node.Status);
             var frame = new DashboardFrame(
                 self.Id,
+                path,
                 group,
                 context.Features.Get<Caller>()?.Name,
                 access.WhyNoChange(context, AccessRole.Operator),

@@ -1,4 +1,5 @@
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
 
@@ -9,7 +10,7 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (string? Name, ulong Term)> _leaders = [];
-    private Dictionary<string, MemberStanding> _members = [];
+    private Dictionary<RaftId, MemberStatus> _members = [];
 
     /// <summary>Connections have a lock of their own, so that no shard waits for a check.</summary>
     private readonly Lock _connectionsGate = new();
@@ -75,19 +76,18 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
 
     private void CompareMembers(IReadOnlyList<MemberStatus> members)
     {
-        Dictionary<string, MemberStanding> present = [];
+        // Members are compared by id, so that a replacement under the same name is a removal and an addition.
+        var present = members.ToDictionary(static member => member.Id);
+        foreach (RaftId removed in _members.Keys.Except(present.Keys))
+            Emit(ConsensusEventKind.MemberRemoved, _members[removed].Name);
         foreach (MemberStatus member in members)
-            present[member.Name] = member.Standing;
-        foreach ((string name, MemberStanding standing) in present)
         {
-            if (!_members.TryGetValue(name, out MemberStanding before))
-                Emit(ConsensusEventKind.MemberAdded, name);
-            else if (before == MemberStanding.Learner && standing == MemberStanding.Voter)
-                Emit(ConsensusEventKind.MemberPromoted, name);
+            if (!_members.TryGetValue(member.Id, out MemberStatus? before))
+                Emit(ConsensusEventKind.MemberAdded, member.Name);
+            else if (before.Standing == MemberStanding.Learner && member.Standing == MemberStanding.Voter)
+                Emit(ConsensusEventKind.MemberPromoted, member.Name);
         }
 
-        foreach (string removed in _members.Keys.Except(present.Keys))
-            Emit(ConsensusEventKind.MemberRemoved, removed);
         _members = present;
     }
 

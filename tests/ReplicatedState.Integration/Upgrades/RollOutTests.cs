@@ -40,6 +40,8 @@ public sealed class RollOutTests(PackedFeed feed)
             {
                 await nodes.ReplaceAsync(node, release);
                 await nodes.ReadyAsync(node);
+                if (release == now && node == 0)
+                    Assert.Single((await nodes.DashboardAsync(node))["figures"]!.AsArray()); // the earlier release gives none
                 await load.GoesOnAsync(answers: 50);
             }
 

@@ -1,3 +1,5 @@
+using System.Net.ServerSentEvents;
+using System.Text.Json.Nodes;
 using ReplicatedState.Client;
 using ReplicatedState.Integration.Nodes;
 using RollOut;
@@ -60,6 +62,14 @@ internal sealed class RollOutTrio : IAsyncDisposable
             && groups[group].TryGetProperty(what, out var value)
             ? value.ToString()
             : null;
+
+    /// <summary>The first frame that a node sends to its dashboard, for which it asks the other members.</summary>
+    public async Task<JsonNode> DashboardAsync(int node)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        await using Stream events = await http.GetStreamAsync($"http://127.0.0.1:{_httpPorts[node]}/consensus/ui/stream");
+        return JsonNode.Parse((await SseParser.Create(events).EnumerateAsync().FirstAsync()).Data)!;
+    }
 
     public ReplicatedStateClient Connect()
     {

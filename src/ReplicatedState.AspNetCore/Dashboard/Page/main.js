@@ -1,4 +1,4 @@
-// Follows the node's stream, and shows one of three states: live, signed out, or without its node.
+// Follows the node's stream, and shows one of four states: live, paused, signed out, or without its node.
 
 import { offerActions, withdrawActions } from './actions.js';
 import { frames, hasCredential, Refusal, useCredential } from './api.js';
@@ -21,6 +21,8 @@ async function follow() {
   const { signal } = following;
   clearCharts();
   withdrawActions();
+  // A browser opens only six connections to a node, so a hidden tab gives its own back.
+  if (document.hidden) return showState('Paused', '');
   while (!signal.aborted) {
     const error = await showFrames(signal).catch(error => error);
     if (signal.aborted) return;
@@ -36,7 +38,7 @@ async function showFrames(signal) {
   for await (const frame of frames(chosenGroup(), signal)) {
     if (signal.aborted) return;
     const members = membersOf(frame);
-    last = { node: frame.node, members, at: Date.now() };
+    last = { node: frame.node, members, path: frame.path, at: Date.now() };
     showHeader(frame);
     showSummary(frame);
     showTopology(members);
@@ -69,7 +71,7 @@ function showLoss(error) {
   }
   const links = (last?.members ?? [])
     .filter(member => !member.isSelf && /^https?:\/\//.test(member.httpAddress))
-    .map(member => html('a', { href: member.httpAddress + location.pathname + location.hash }, member.id));
+    .map(member => html('a', { href: member.httpAddress + last.path + location.hash }, member.id));
   showAlarm(
     html('b', {}, `${last?.node ?? 'The node'} doesn't answer.`),
     last && ` This page shows what it knew at ${clock(last.at)}; the cluster may still be working.`,
@@ -111,5 +113,6 @@ byId('sign-in').onsubmit = event => {
 byId('sign-out').onclick = () => location.reload();
 byId('group').onchange = event => { location.hash = new URLSearchParams({ group: event.target.value }); };
 addEventListener('hashchange', follow);
+document.addEventListener('visibilitychange', () => byId('sign-in').hidden && follow());
 addEventListener('resize', drawCharts);
 follow();

@@ -14,7 +14,7 @@ export function membersOf(frame) {
     const figures = isConnected ? figuresOf(frame, node.id) : undefined;
     const replica = figures && replicaOf(frame, node.id);
     const health = figures?.health ?? (isConnected ? 'connected' : 'unreachable');
-    const { raft_id, http_address, machines, ...labels } = node.metadata;
+    const { raft_id, http_address, client_address, machines, ...labels } = node.metadata;
     return {
       id: node.id,
       isSelf: node.id === frame.node,

@@ -18,6 +18,9 @@ x-cluster: &cluster
   CONSENSUS_BOOTSTRAP: never
   # This store keeps no entries in memory, which matters under a memory limit.
   CONSENSUS_STORAGE__TYPE: journal
+  # Callers through a published port aren't local, so rsctl and the dashboard need a key to change the cluster.
+  # CONSENSUS_ADMIN_API__ENABLE_AUTH: "true"
+  # CONSENSUS_ADMIN_API__API_KEY: ${ADMIN_KEY}
 
 # A new volume gets the owner of the directory that it covers, and /home/app belongs to the image's user.
 services:
