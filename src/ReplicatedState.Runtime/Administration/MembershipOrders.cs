@@ -147,7 +147,7 @@ internal sealed class MembershipOrders(
                 return DoneWhenReached(cluster, $"'{name}' is readmitted with the id {member.Id}.");
             if (open.SettledAtMs == 0)
                 open.SettledAtMs = nowMs + RepeatAfterMs; // a stream to a node whose directory is gone breaks sooner
-            if (nowMs >= open.SettledAtMs && (member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true }))
+            if (nowMs >= open.SettledAtMs && Answers(member))
                 return AdministrationOutcome.Refuse(
                     AdministrationRefusal.MemberExists,
                     $"'{name}' runs with the id {member.Id} that is recorded: it was readmitted already, or never wiped.");
@@ -155,6 +155,16 @@ internal sealed class MembershipOrders(
                 AdministrationRefusal.NodeNotSeen,
                 $"No node has come as '{name}' with another id than {member.Id}: it has to run with its empty data directory, "
                 + "and to name members of this cluster as its peers.");
+            return null;
+        }
+
+        // A node with a copied node_id looks like a wiped one. The order waits, because a stream outlives a lost host for a while.
+        if (Answers(member) && greeting.PeerAddress != member.PeerAddress)
+        {
+            open.Obstacle = AdministrationOutcome.Refuse(
+                AdministrationRefusal.MemberExists,
+                $"'{name}' still answers at {member.PeerAddress}. Give the empty node at {greeting.PeerAddress} another node_id, "
+                + "or stop the member before you replace it.");
             return null;
         }
 
@@ -171,6 +181,8 @@ internal sealed class MembershipOrders(
         Propose(open, system, new ReplaceMember(member.Id, readmitted), nowMs);
         return null;
     }
+
+    private bool Answers(Member member) => member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true };
 
     private static void Propose<TCommand>(OpenOrder open, GroupReplica system, TCommand command, long nowMs)
         where TCommand : ISystemCommand<TCommand>

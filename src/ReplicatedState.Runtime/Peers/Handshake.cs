@@ -279,7 +279,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
                 _wiped[other.Name] = (other, node.Clock.MonotonicMs);
             return $"WipedNode: node '{other.Name}' is known with the RaftId {namesake.Id}, and comes with {other.Node}: "
                 + "its data directory was wiped or replaced. It may have acknowledged what it no longer has. "
-                + "If storage.path isn't the node's own directory, correct it. Otherwise, "
+                + "If storage.path or node_id isn't the node's own, correct it. Otherwise, "
                 + $"readmit it through any other node: POST /consensus/cluster/nodes/{Uri.EscapeDataString(other.Name)}/readmit "
                 + $"(IClusterAdmin.ReplaceMemberAsync(\"{other.Name}\")).";
         }

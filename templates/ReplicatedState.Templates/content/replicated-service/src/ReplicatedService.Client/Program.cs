@@ -10,7 +10,7 @@ foreach (string node in args.DefaultIfEmpty("127.0.0.1:7000"))
 try
 {
     await using var cluster = new ReplicatedStateClient(options);
-    var counters = new CountersClient(cluster.Machine());
+    var counters = new CountersClient(cluster.Machine("counters"));
     Console.WriteLine($"This is visit {await counters.AddAsync("visits", 1)}.");
     return 0;
 }
