@@ -20,6 +20,7 @@ public sealed partial class ManualTests
     [InlineData("docs/http.md", 700)]
     [InlineData("docs/native-aot.md", 500)]
     [InlineData("docs/operations.md", 1800)]
+    [InlineData("docs/performance.md", 500)]
     [InlineData("docs/state-machines.md", 1800)]
     [InlineData("docs/testing.md", 1300)]
     [InlineData("docs/types.md", 1200)]
