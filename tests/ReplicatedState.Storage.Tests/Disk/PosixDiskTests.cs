@@ -139,8 +139,9 @@ public sealed partial class PosixDiskTests : IDisposable
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "needs /proc");
         IDisposable held = _disk.Lock(In("LOCK"));
-        string own = Directory.GetFiles("/proc/self/fd")
-            .Single(link => System.IO.File.ResolveLinkTarget(link, returnFinalTarget: false)?.FullName == In("LOCK"));
+
+        // Other tests close descriptors meanwhile. LinkTarget is null for a link that is gone, where ResolveLinkTarget throws.
+        string own = Directory.GetFiles("/proc/self/fd").Single(link => new FileInfo(link).LinkTarget == In("LOCK"));
         using var copy = new SafeFileHandle(Duplicate(int.Parse(Path.GetFileName(own), CultureInfo.InvariantCulture)), ownsHandle: true);
         Assert.False(copy.IsInvalid);
 
