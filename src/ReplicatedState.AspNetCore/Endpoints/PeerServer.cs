@@ -92,6 +92,8 @@ internal sealed class PeerServer(
             sockets.UnsafePreferInlineScheduling = true;
             sockets.WaitForDataBeforeAllocatingBuffer = false;
         });
+        if (transport.Options.AnnouncesTcp)
+            builder.Services.AddSingleton<IConnectionListenerFactory, TcpPort>(); // Kestrel takes the last one
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
         builder.Services.AddSingleton(transport);

@@ -36,6 +36,8 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
             return; // a probe, which sends nothing
         }
 
+        if (!isTcp)
+            connection.Features.Get<TcpPortConnection>()?.ReadOnPool();
         await (isTcp ? ServeAsync(connection, ending) : http(connection)).ConfigureAwait(false);
     };
 
@@ -83,6 +85,8 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         Lane? lane = LaneNames.Find(path);
         if (lane is null && path != ClientProtocol.Call.Path)
             return new Status(StatusCode.Unimplemented, "The node knows no stream of that name.");
+        if (lane is not (Lane.Control or Lane.Bulk))
+            stream.Request.Features.Get<TcpPortConnection>()?.ReadOnPool();
         if (guard is not null && await guard.CheckAsync(stream.Request).ConfigureAwait(false) is { } refusal)
             return refusal;
         using IDisposable? revocation = guard?.Watch(stream.Request, stream.Dispose);

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -57,6 +58,8 @@ internal sealed class NodeHost : IAsyncDisposable
                     guard: null,
                     log.CreateLogger("tcp")).Before);
         }));
+        if (isTcp)
+            builder.Services.AddSingleton<IConnectionListenerFactory, TcpPort>();
         builder.Services.Configure<GrpcTransportOptions>(options => options.AnnouncesTcp = isTcp);
         builder.Services.AddReplicatedStateGrpcTransport(configure);
         builder.Services.AddSingleton<IClock, SystemClock>();

@@ -1,0 +1,97 @@
+using System.IO.Pipelines;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Connections;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Transport.Tcp;
+
+/// <summary>An accepted socket as a connection of Kestrel. Its own thread reads it, until it turns out to be no lane of a peer.</summary>
+internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
+{
+    private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget);
+    private readonly Socket _socket;
+
+    /// <summary>Unlike the source of the base class it is never disposed, because a timer may abort a connection that has ended.</summary>
+    private readonly CancellationTokenSource _closed = new();
+    private ReadingThread? _thread;
+
+    public TcpPortConnection(Socket socket)
+    {
+        _socket = socket;
+        socket.NoDelay = true;
+        (LocalEndPoint, RemoteEndPoint, ConnectionClosed) = (socket.LocalEndPoint, socket.RemoteEndPoint, _closed.Token);
+
+        // The pipes are never completed: that would return their buffers to the pool while an aborted read may still use them.
+        var stream = new SocketStream(this);
+        (Input, Output, Transport) = (PipeReader.Create(stream, Reading), PipeWriter.Create(stream), this);
+        Features.Set(this);
+    }
+
+    public PipeReader Input { get; }
+
+    public PipeWriter Output { get; }
+
+    /// <summary>Gives the connection a thread, before its first read.</summary>
+    public bool TryReadOnOwnThread(Action onEnd)
+    {
+        var thread = new ReadingThread(_socket, onEnd);
+        _thread = thread.TryStart() ? thread : null;
+        return _thread is not null;
+    }
+
+    /// <summary>Leaves all further reads to the thread pool.</summary>
+    public void ReadOnPool() => _thread?.End();
+
+    public override void Abort(ConnectionAbortedException abortReason)
+    {
+        ReadOnPool();
+        try
+        {
+            // Without it, closing a socket that a thread waits for resets the connection, and the last frame may be lost.
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            // The connection has ended already.
+        }
+
+        _socket.Dispose();
+        _ = _closed.CancelAsync();
+    }
+
+    public override ValueTask DisposeAsync()
+    {
+        Abort();
+        return base.DisposeAsync();
+    }
+
+    private sealed class SocketStream(TcpPortConnection connection) : NetworkStream(connection._socket)
+    {
+        public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+            connection._thread is { IsEnded: false } thread
+                ? ReadOnAsync(thread, buffer, cancellationToken)
+                : base.ReadAsync(buffer, cancellationToken);
+
+        /// <summary>Kestrel expects that only reads report the end of a connection, and logs a failed write as its own error.</summary>
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            try
+            {
+                await base.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+            }
+            catch (IOException)
+            {
+                connection.Abort();
+            }
+        }
+
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+        private async ValueTask<int> ReadOnAsync(ReadingThread thread, Memory<byte> buffer, CancellationToken cancellation)
+        {
+            using (cancellation.UnsafeRegister(static thread => ((ReadingThread)thread!).Interrupt(), thread))
+                await thread.WaitAsync().ConfigureAwait(false);
+            return await base.ReadAsync(buffer, cancellation).ConfigureAwait(false);
+        }
+    }
+}
