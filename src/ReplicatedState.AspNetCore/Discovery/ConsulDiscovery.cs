@@ -11,7 +11,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     private readonly ProviderClient _client = new(options, "X-Consul-Token", () => ProviderClient.TokenOf(options));
     private ulong _index;
     private string? _id;
-    private bool _isRegistered;
+    private string? _registeredWith;
 
     private string Instances => PathOf($"health/service/{options.ServiceName}?passing=true");
 
@@ -41,7 +41,10 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     public async Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken)
     {
         _id = $"{options.ServiceName}-{nodeId}-{string.Concat(address.Select(static c => char.IsAsciiLetterOrDigit(c) ? c : '-'))}";
-        if (_isRegistered)
+
+        // The agent updates the catalog with the token of the registration, so a rotated token needs a new one.
+        string token = ProviderClient.TokenOf(options);
+        if (_registeredWith == token)
         {
             try
             {
@@ -50,7 +53,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
             }
             catch (HttpRequestException refusal) when (refusal.StatusCode is not null)
             {
-                _isRegistered = false; // the agent has lost the service, or is another agent
+                _registeredWith = null; // the agent has lost the service, or is another agent
             }
         }
 
@@ -67,7 +70,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
         await PutAsync("service/register", service, cancellationToken).ConfigureAwait(false);
         // An agent may keep the critical status that the node's last process left.
         await PutAsync($"check/pass/service:{_id}", null, cancellationToken).ConfigureAwait(false);
-        _isRegistered = true;
+        _registeredWith = token;
     }
 
     /// <inheritdoc/>
@@ -76,6 +79,10 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
+
+    /// <summary>Consul leaves out what a token may not read, without an error.</summary>
+    public override string ToString() =>
+        $"Consul's service '{options.ServiceName}' (discovery.service_name; with ACLs, the token needs service:write and node:read)";
 
     /// <summary>A service without an address of its own has that of its agent's node.</summary>
     private static string AddressOf(JsonNode instance) => NodeAddresses.HostAndPort(

@@ -9,11 +9,14 @@ using ReplicatedState.Runtime.Peers;
 namespace ReplicatedState.AspNetCore.Discovery;
 
 /// <summary>Calls a provider: keeps the node registered and its address book current. No failure of the provider gets past it.</summary>
-internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoverySection options, TimeProvider time, ILogger logger)
+internal sealed partial class DiscoveryLoops(
+    INodeDiscovery provider, AddressBook book, DiscoverySection options, TimeProvider time, ILogger logger)
 {
     /// <summary>Each address costs a connection, and a longer list is most likely that of another service.</summary>
     private const int AddressesMax = 256;
 
+    private const string Registration = "registration";
+    private const string Entries = "entries";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
@@ -25,23 +28,23 @@ internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoveryS
 
     public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
     {
-        ResiliencePipeline retries = Retries(failure => Failed("registration", failure), stop);
+        ResiliencePipeline retries = Retries(failure => Failed(Registration, failure), stop);
         while (true)
         {
             await retries.ExecuteAsync(limit => new ValueTask(provider.RegisterAsync(nodeId, address, limit).WaitAsync(limit)), stop)
                 .ConfigureAwait(false);
-            Succeeded("registration");
+            Succeeded(Registration);
             await Task.Delay(options.Ttl / 3, time, stop).ConfigureAwait(false);
         }
     }
 
-    public async Task KeepListingAsync(AddressBook book, CancellationToken stop)
+    public async Task KeepListingAsync(CancellationToken stop)
     {
-        ResiliencePipeline retries = Retries(failure => book.Fail(Failed("look-up", failure)), stop);
-        while (true)
+        ResiliencePipeline retries = Retries(failure => book.Fail($"{Failed("look-up", failure)} (looking up {provider})"), stop);
+        for (bool isFirst = true; ; isFirst = false)
         {
-            if (book.Replace(await retries.ExecuteAsync(FindAsync, stop).ConfigureAwait(false)))
-                LogListed(options.Type, book.Listed);
+            if (book.Replace(await retries.ExecuteAsync(FindAsync, stop).ConfigureAwait(false)) || isFirst)
+                LogListed(options.Type, book.Listed, provider);
             Succeeded("look-up");
             using var due = new CancellationTokenSource(options.RefreshInterval, time);
             using CancellationTokenRegistration stopping = stop.Register(due.Cancel);
@@ -75,9 +78,24 @@ internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoveryS
         if (listed.Count > AddressesMax)
             throw new InvalidDataException($"it lists {listed.Count} addresses, more than {AddressesMax}: check discovery.service_name");
         ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(IsAddress);
-        if (entries[false].FirstOrDefault() is { } invalid && IsNews("entry", invalid))
-            LogIgnored(options.Type, invalid);
+        string[] invalid = [.. entries[false].Where(static entry => entry.Length > 0 && entry[0] != '#').Distinct()];
+        if (invalid.Length == 0)
+            _failures.TryRemove(Entries, out _);
+        else if (IsNews(Entries, $"'{string.Join("', '", invalid)}'"))
+            Array.ForEach(invalid, entry => LogIgnored(options.Type, entry));
+        Remark();
         return [.. entries[true]];
+    }
+
+    /// <summary>Tells a node that waits for its cluster why the list may be incomplete.</summary>
+    private void Remark()
+    {
+        lock (_failures)
+        {
+            book.Remark = $" in {provider}"
+                + (_failures.TryGetValue(Entries, out string? invalid) ? $"; it ignored what is no host:port: {invalid}" : "")
+                + (_failures.TryGetValue(Registration, out string? reason) ? $"; this node's registration fails: {reason}" : "");
+        }
     }
 
     private static bool IsAddress(string entry) =>
@@ -130,6 +148,7 @@ internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoveryS
             : failure.Message.TrimEnd('.');
         if (IsNews(call, reason))
             LogFailed(options.Type, call, reason);
+        Remark();
         return reason;
     }
 
@@ -142,12 +161,14 @@ internal sealed partial class DiscoveryLoops(INodeDiscovery provider, DiscoveryS
 
     private void Succeeded(string call)
     {
-        if (_failures.TryRemove(call, out _))
-            LogRecovered(options.Type, call);
+        if (!_failures.TryRemove(call, out _))
+            return;
+        LogRecovered(options.Type, call);
+        Remark();
     }
 
-    [LoggerMessage(300, LogLevel.Information, "Discovery ({Provider}) lists [{Addresses}].")]
-    private partial void LogListed(string provider, IReadOnlyList<string> addresses);
+    [LoggerMessage(300, LogLevel.Information, "Discovery ({Provider}) lists [{Addresses}] in {Source}.")]
+    private partial void LogListed(string provider, IReadOnlyList<string> addresses, INodeDiscovery source);
 
     [LoggerMessage(
         301,

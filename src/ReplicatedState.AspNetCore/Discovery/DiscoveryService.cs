@@ -7,7 +7,7 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.AspNetCore.Discovery;
 
 /// <summary>Runs the configured provider as long as the application runs.</summary>
-internal sealed class DiscoveryService(
+internal sealed partial class DiscoveryService(
     NodeConfiguration configuration, ReplicatedNode node, ILogger<DiscoveryService> logger, INodeDiscovery? custom = null)
     : BackgroundService
 {
@@ -20,6 +20,8 @@ internal sealed class DiscoveryService(
             throw new InvalidConfigurationException(
                 "discovery.type is 'custom', and the application has no provider: "
                 + "call builder.Services.AddSingleton<INodeDiscovery, YourProvider>().");
+        if (_options.Type != "custom" && custom is not null)
+            LogUnused(custom.GetType().Name, _options.Type);
         return _options.IsOn ? base.StartAsync(cancellationToken) : Task.CompletedTask;
     }
 
@@ -38,11 +40,13 @@ internal sealed class DiscoveryService(
             _ => null,
         };
         using var owned = builtIn as IDisposable;
-        var loops = new DiscoveryLoops(builtIn ?? custom!, _options, TimeProvider.System, logger);
-        await Task.WhenAll(
-                loops.KeepRegisteredAsync(configuration.NodeName, address, stoppingToken),
-                loops.KeepListingAsync(node.RunningParts.Addresses, stoppingToken))
+        var loops = new DiscoveryLoops(builtIn ?? custom!, node.RunningParts.Addresses, _options, TimeProvider.System, logger);
+        await Task.WhenAll(loops.KeepRegisteredAsync(configuration.NodeName, address, stoppingToken), loops.KeepListingAsync(stoppingToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // they end only by cancellation
         await loops.DeregisterAsync(configuration.NodeName).ConfigureAwait(false);
     }
+
+    [LoggerMessage(
+        304, LogLevel.Warning, "The discovery provider {Provider} isn't used, because discovery.type is '{Type}'. Set it to 'custom'.")]
+    private partial void LogUnused(string provider, string type);
 }

@@ -31,6 +31,9 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         return [.. targets.SelectMany(static addresses => addresses)];
     }
 
+    /// <inheritdoc/>
+    public override string ToString() => $"the DNS name '{options.ServiceName}' (discovery.service_name)";
+
     /// <summary>A target that can't be resolved stays in the list, as a node that doesn't answer. It must not hide the others.</summary>
     private async Task<string[]> AddressesOfAsync(SrvRecord service, CancellationToken cancellation)
     {
@@ -78,7 +81,8 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         catch (DnsResponseException failure)
         {
             // Its own message contains the query's id, so each retry would be logged as a new failure.
-            throw new IOException($"no name server answers for {name} ({failure.Code})", failure);
+            string servers = string.Join(", ", _client!.NameServers);
+            throw new IOException($"no name server answers for {name} ({failure.Code}); asked: {servers} (discovery.endpoints)", failure);
         }
     }
 
@@ -88,6 +92,7 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         LookupClientOptions lookup = servers.Length == 0 ? new() : new(servers) { AutoResolveNameServers = false };
         // A silent server must leave time for the next one.
         (lookup.UseCache, lookup.Retries, lookup.Timeout) = (false, 0, options.Timeout / 5);
-        return new LookupClient(lookup);
+        var client = new LookupClient(lookup);
+        return client.NameServers.Count > 0 ? client : throw new IOException("this computer names no name server: set discovery.endpoints");
     }
 }

@@ -74,6 +74,9 @@ internal sealed class EtcdDiscovery : INodeDiscovery, IDisposable
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
+    /// <inheritdoc/>
+    public override string ToString() => $"etcd's keys below {_folder}/ (discovery.namespace, discovery.service_name)";
+
     private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     private static string Decode(JsonNode? bytes) => Encoding.UTF8.GetString(Convert.FromBase64String((string?)bytes ?? ""));

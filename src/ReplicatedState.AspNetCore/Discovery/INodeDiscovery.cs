@@ -6,11 +6,12 @@ namespace ReplicatedState.AspNetCore;
 /// </summary>
 /// <remarks>
 /// The node logs exceptions and retries. It calls <see cref="FindAsync"/> and <see cref="WaitForChangeAsync"/> in turn;
-/// <see cref="RegisterAsync"/> may run at the same time as either.
+/// <see cref="RegisterAsync"/> may run at the same time as either. Messages name the provider by its <see cref="object.ToString"/>.
 /// </remarks>
 public interface INodeDiscovery
 {
     /// <summary>Returns <c>host:port</c> of all nodes, including this one and those that aren't ready.</summary>
+    /// <remarks>Empty entries, and those that begin with <c>#</c>, are skipped.</remarks>
     /// <param name="cancellationToken">Cancelled after <c>discovery.timeout</c>.</param>
     Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken);
 

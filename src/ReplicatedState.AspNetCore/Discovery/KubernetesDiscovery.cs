@@ -14,6 +14,7 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
 {
     private static readonly TimeSpan ResumeDelay = TimeSpan.FromMilliseconds(500);
     private ProviderClient? _client;
+    private string _namespace = options.NamespaceOrDefault;
     private string _slices = "";
     private string _version = "";
 
@@ -55,6 +56,10 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
     /// <inheritdoc/>
     public void Dispose() => _client?.Dispose();
 
+    /// <inheritdoc/>
+    public override string ToString() =>
+        $"the Kubernetes service '{options.ServiceName}' of the namespace '{_namespace}' (discovery.service_name, discovery.namespace)";
+
     private static string VersionOf(JsonNode? resource) => (string?)resource?["metadata"]?["resourceVersion"]
         ?? throw new InvalidDataException("the answer isn't that of Kubernetes: check discovery.endpoints");
 
@@ -85,7 +90,8 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
     private ProviderClient Open()
     {
         DiscoverySection server = account.Complete(options);
-        _slices = $"apis/discovery.k8s.io/v1/namespaces/{Uri.EscapeDataString(server.NamespaceOrDefault)}/endpointslices"
+        _namespace = server.NamespaceOrDefault;
+        _slices = $"apis/discovery.k8s.io/v1/namespaces/{Uri.EscapeDataString(_namespace)}/endpointslices"
             + $"?labelSelector={Uri.EscapeDataString($"kubernetes.io/service-name={options.ServiceName}")}";
         return new ProviderClient(
             server, "Authorization", () => ProviderClient.TokenOf(server) is { Length: > 0 } token ? $"Bearer {token}" : "");

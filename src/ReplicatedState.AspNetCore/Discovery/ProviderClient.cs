@@ -92,7 +92,7 @@ internal sealed class ProviderClient : IDisposable
                 return answer;
             using (answer)
             {
-                string text = Quote(await answer.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false));
+                string text = Quote(MessageOf(await answer.Content.ReadAsStringAsync(cancellation).ConfigureAwait(false)));
                 throw new HttpRequestException($"{_servers[server]} answers {(int)answer.StatusCode}: {text}", null, answer.StatusCode);
             }
         }
@@ -120,6 +120,19 @@ internal sealed class ProviderClient : IDisposable
         catch (JsonException)
         {
             throw new InvalidDataException($"the answer is no JSON, so check discovery.endpoints: {Quote(text)}");
+        }
+    }
+
+    /// <summary>Kubernetes and etcd wrap the message of an error in JSON.</summary>
+    private static string MessageOf(string error)
+    {
+        try
+        {
+            return JsonNode.Parse(error) is JsonObject fields && fields["message"] is JsonValue message ? message.ToString() : error;
+        }
+        catch (JsonException)
+        {
+            return error;
         }
     }
 

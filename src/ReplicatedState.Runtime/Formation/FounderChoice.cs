@@ -74,7 +74,7 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
         names = [.. nodes.DistinctBy(static other => other.Node).Select(static other => other.Name).Order(StringComparer.Ordinal)];
         if (book.Trouble is { } trouble)
             return $"{trouble}.";
-        string found = $"discovery found {(listed.Count == 0 ? "no address" : string.Join(", ", listed))}";
+        string found = $"discovery found {(listed.Count == 0 ? "no address" : string.Join(", ", listed))}{book.Remark}";
         int expected = node.Options.ExpectedNodes;
         if (expected == 0)
             return $"{found}; waiting for a cluster to join. To form a new one, set discovery.expected_nodes. "

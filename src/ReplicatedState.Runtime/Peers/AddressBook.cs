@@ -17,6 +17,9 @@ internal sealed class AddressBook(NodeContext node)
     /// <summary>Why <see cref="Listed"/> may be out of date; null if the last look-up succeeded.</summary>
     public string? Trouble => _trouble;
 
+    /// <summary>What was looked up, and what may be missing from the answer, as the rest of a sentence that lists the addresses.</summary>
+    public string Remark { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = "";
+
     /// <summary>The last node that showed this one that a cluster with its label exists; null if none has since the start.</summary>
     public Greeting? MetMember => _metMember;
 

@@ -169,8 +169,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             return $"WrongIdentity: node '{other.Name}' comes with the RaftId {other.Node} of '{member.Name}'.";
         NodeIdentity identity = node.Identity;
         if (other.Node == identity.RaftId)
-            return $"Node '{other.Name}' has the RaftId {other.Node} of this node: an address of the configuration leads back here, "
-                + "or a data directory was copied.";
+            return $"Node '{other.Name}' has the RaftId {other.Node} of this node: this node has taken over another member's address, "
+                + "an address of the configuration leads back here, or a data directory was copied.";
         if (!NodeOptions.IsAddress(other.PeerAddress))
             return $"Node '{other.Name}' says that it is reached at '{other.PeerAddress}', which is no address.";
         if (other.ClusterLabel != node.Options.ClusterLabel)

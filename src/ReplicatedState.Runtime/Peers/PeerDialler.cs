@@ -35,7 +35,8 @@ internal sealed class PeerDialler(
         if (handshake.Judge(answer, proof) is { } objection)
             return Refuse(objection);
         if (answer.Name != peer.Name)
-            return Refuse($"The node at {peer.Address} is called '{answer.Name}', and the configuration says '{peer.Name}'.");
+            return Refuse($"The node at {peer.Address} is called '{answer.Name}', and '{peer.Name}' was expected there. "
+                + "Check the configuration, unless the nodes have just changed their addresses.");
         if (!peer.Id.IsNone && peer.Id != answer.Node && view.MemberOf(peer.Id) is not null)
             return Refuse(
                 $"WipedNode: node '{answer.Name}' at {peer.Address} is known with the RaftId {peer.Id}, and answers with {answer.Node}.");

@@ -47,6 +47,24 @@ public sealed class ConsulDiscoveryTests
     }
 
     [Fact]
+    public async Task A_node_registers_again_with_a_rotated_token_so_that_the_agent_can_remove_it()
+    {
+        await using var consul = new FakeConsul();
+        await consul.StartAsync();
+        string file = Path.GetTempFileName();
+        using var provider = new ConsulDiscovery(new DiscoverySection { Endpoints = { consul.Url }, TokenFile = file });
+        foreach (string token in new[] { "first", "second" })
+        {
+            await File.WriteAllTextAsync(file, consul.ValidToken = token);
+            await provider.RegisterAsync("n1", "n1:1", default);
+        }
+
+        await provider.DeregisterAsync("n1", default);
+        File.Delete(file);
+        Assert.Equal(0, consul.Services);
+    }
+
+    [Fact]
     public async Task A_blocking_query_reports_a_node_whose_check_has_expired()
     {
         await using var consul = new FakeConsul();

@@ -30,6 +30,40 @@ public sealed class CustomDiscoveryTests
         Assert.Equal(watches, provider.WasWatched);
     }
 
+    [SkippableFact]
+    public async Task A_waiting_node_names_the_source_the_ignored_entries_and_its_failed_registration()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        trio.Nodes[0].Discovery = new Mistyped();
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync(
+            "discovery found no address in nodes.txt; it ignored what is no host:port: '10.0.0.1', 'http://a:1'; "
+            + "this node's registration fails: read-only; waiting for 3 more");
+        await trio.LogsAsync("lists [] in nodes.txt");
+        await trio.LogsAsync("'http://a:1', which is no host:port");
+    }
+
+    [SkippableFact]
+    public async Task A_provider_that_the_configuration_does_not_choose_is_reported()
+    {
+        await using var trio = new DiscoveredTrio("static", "", ("expected_nodes", "0"));
+        trio.Nodes[0].Discovery = new Mistyped();
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync("The discovery provider Mistyped isn't used, because discovery.type is 'static'");
+    }
+
+    private sealed class Mistyped : INodeDiscovery
+    {
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) =>
+            Task.FromResult<IReadOnlyList<string>>(["# nodes", "", "10.0.0.1", "http://a:1"]);
+
+        public Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken) => throw new IOException("read-only");
+
+        public override string ToString() => "nodes.txt";
+    }
+
     private sealed class Unreliable(IReadOnlyList<string> addresses) : INodeDiscovery
     {
         private int _calls;

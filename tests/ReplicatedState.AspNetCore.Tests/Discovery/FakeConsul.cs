@@ -16,6 +16,7 @@ namespace ReplicatedState.AspNetCore.Tests.Discovery;
 /// <item>Agent, checks: pass, with the ID <c>service:{id}</c>; 404 for an unknown one. A check is critical after its TTL.</item>
 /// <item>Health: the instances of a service, with <c>passing</c>.</item>
 /// <item>Blocking queries: <c>index</c>, <c>wait</c>, and <c>X-Consul-Index</c>, which may go backwards.</item>
+/// <item>ACLs: a service keeps the token of its registration, and only a valid one changes the catalog.</item>
 /// <item>403 for an unknown <c>X-Consul-Token</c>; 400 for <c>ns</c>, as without Consul Enterprise.</item>
 /// </list>
 /// It has no other agents, and never removes a critical service.
@@ -24,6 +25,7 @@ internal sealed class FakeConsul : IAsyncDisposable
 {
     public const string Token = "consul-token";
     private readonly ConcurrentDictionary<string, (JsonNode Service, DateTime PassesUntil)> _services = new();
+    private readonly ConcurrentDictionary<string, string> _registeredWith = new();
     private readonly WebApplication _app;
     private readonly Lock _gate = new();
     private (long Index, string Passing) _state = (100, "");
@@ -34,19 +36,28 @@ internal sealed class FakeConsul : IAsyncDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0));
         _app = builder.Build();
-        _app.Use(static (context, next) =>
-            context.Request.Headers["X-Consul-Token"] != Token ? Results.Text("ACL not found", statusCode: 403).ExecuteAsync(context)
+        _app.Use((context, next) =>
+            context.Request.Headers["X-Consul-Token"] != ValidToken ? Results.Text("ACL not found", statusCode: 403).ExecuteAsync(context)
             : context.Request.Query.ContainsKey("ns")
                 ? Results.Text("Namespaces are a Consul Enterprise feature", statusCode: 400).ExecuteAsync(context)
                 : next(context));
-        _app.MapPut("/v1/agent/service/register", (JsonNode service) => Put(service, (string?)service["Check"]!["Status"] == "passing"));
-        _app.MapPut("/v1/agent/service/deregister/{id}", (string id) => _services.TryRemove(id, out _) ? Results.Ok() : Results.NotFound());
+        _app.MapPut("/v1/agent/service/register", (JsonNode service) =>
+        {
+            _registeredWith[(string)service["ID"]!] = ValidToken;
+            return Put(service, (string?)service["Check"]!["Status"] == "passing");
+        });
+        _app.MapPut("/v1/agent/service/deregister/{id}", (string id) =>
+            _registeredWith.GetValueOrDefault(id, ValidToken) != ValidToken || _services.TryRemove(id, out _)
+                ? Results.Ok()
+                : Results.NotFound());
         _app.MapPut("/v1/agent/check/pass/service:{id}", (string id) =>
             _services.TryGetValue(id, out (JsonNode Service, DateTime) known) ? Put(known.Service, passes: true) : Results.NotFound());
         _app.MapGet("/v1/health/service/{name}", ListAsync);
     }
 
     public string Url => _app.Urls.Single();
+
+    public string ValidToken { get; set; } = Token;
 
     public int Services => _services.Count;
 
