@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using ReplicatedState.Client.Connections;
 
@@ -11,6 +12,12 @@ public sealed class ReplicatedStateClientOptions
     /// nodes from replies.
     /// </summary>
     public IList<string> Endpoints { get; } = [];
+
+    /// <summary>
+    /// The <c>cluster_id</c> of the nodes. The client sends no calls to a node that names another one. Null, the default: that of the first
+    /// node that answers.
+    /// </summary>
+    public string? ClusterId { get; set; }
 
     /// <summary>
     /// The machine instance that <see cref="ReplicatedStateClient.Machine(string?)"/> uses if it is called without a name. Null, the
@@ -89,12 +96,16 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>The share of this process's own traces in which calls get a span; null for no spans. A node's own client sets it.</summary>
     internal Func<double?> TraceSampleRate { get; set; } = static () => 1;
 
+    /// <summary>Returns the addresses of a name; tests replace it.</summary>
+    internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
+
     /// <summary>How long a connection is used.</summary>
     internal TimeSpan ConnectionMaxAge => Security.UsesTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
 
     internal ConnectionSettings Connections => new()
     {
         Connect = Connect,
+        Choice = new HostChoice(Resolve),
         Tls = Tls,
         ConnectTimeout = ConnectTimeout,
         IdleTimeout = Timeout.InfiniteTimeSpan,

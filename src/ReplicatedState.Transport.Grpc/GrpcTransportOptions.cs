@@ -81,6 +81,9 @@ public sealed class GrpcTransportOptions
     /// <summary>Whether diallers that offer TCP are sent there. The host serves it on the same port.</summary>
     internal bool AnnouncesTcp { get; set; }
 
+    /// <inheritdoc cref="TransportSettings.ClusterId"/>
+    internal string? ClusterId { get; set; }
+
     /// <summary>Checks all values.</summary>
     /// <exception cref="InvalidConfigurationException">A value is invalid; the message names the setting and the valid range.</exception>
     public void Validate()
@@ -108,6 +111,7 @@ public sealed class GrpcTransportOptions
         ReconnectDelayMax = ReconnectDelayMax,
         LaneQueueBytesMax = LaneQueueBytesMax,
         CallsPerStreamMax = CallsPerStreamMax,
+        ClusterId = ClusterId,
         Security = Security,
         CompressionLevel = EnableCompression ? CompressionLevel : null,
         Connections = new ConnectionSettings

@@ -34,6 +34,9 @@ internal sealed record TransportSettings
 
     public required int CallsPerStreamMax { get; init; }
 
+    /// <summary>The <c>cluster_id</c> that clients are told; null for none.</summary>
+    public string? ClusterId { get; init; }
+
     public required IPeerSecurity? Security { get; init; }
 
     public required ConnectionSettings Connections { get; init; }

@@ -18,7 +18,8 @@ internal sealed class MemberFigures(ReplicatedNode node, NodeSecurity security, 
     private readonly Lock _gate = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
-        ConnectCallback = (context, cancellation) => security.Connect().ConnectAsync(context.DnsEndPoint, isHttp2: true, cancellation),
+        ConnectCallback = (context, cancellation) =>
+            security.Connect().ConnectAsync(context.DnsEndPoint, choice: null, isHttp2: true, cancellation),
         ConnectTimeout = AnswerTimeout,
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(10),
         PooledConnectionLifetime = TimeSpan.FromSeconds(30),

@@ -123,6 +123,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddOptions<GrpcTransportOptions>().Configure<NodeConfiguration, NodeSecurity>(static (grpc, configuration, security) =>
         {
             grpc.Security = security;
+            grpc.ClusterId = configuration.Options.ClusterId;
             TransportSection transport = configuration.Options.Transport;
             grpc.AnnouncesTcp = transport.Type == "tcp";
             grpc.MaxMessageSize = transport.MaxMessageSize;
@@ -191,6 +192,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         TransportSection transport = configuration.Options.Transport;
         var options = new ReplicatedStateClientOptions
         {
+            ClusterId = configuration.Options.ClusterId,
             AttemptTimeout = transport.Timeout,
             ConnectTimeout = transport.ConnectionTimeout,
             KeepAlive = transport.KeepAlive,

@@ -132,6 +132,16 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
             _messageSizeMax = size + ClientRequestCodec.OverheadMax;
     }
 
+    /// <summary>Ends the opened stream before it has sent a call, if the node belongs to another cluster. Returns the reason.</summary>
+    public string? EndIfForeign(ClusterPin cluster)
+    {
+        if (cluster.Refusal(_call!.Headers.GetValue(ClientProtocol.ClusterHeader)) is not { } refusal)
+            return null;
+        _isNodeUnavailable = true;
+        End(refusal);
+        return refusal;
+    }
+
     /// <summary>Sends calls and receives replies until the opened stream ends.</summary>
     /// <returns>Why the stream ended. All its pending calls end with the same reason.</returns>
     public async Task<string> ServeAsync()

@@ -8,6 +8,9 @@ internal sealed record ConnectionSettings
     /// <summary>Creates the connector of a connection.</summary>
     public required Func<NodeConnector> Connect { get; init; }
 
+    /// <summary>Chooses among the addresses of the dialled name; null if all are the same node's.</summary>
+    public HostChoice? Choice { get; init; }
+
     /// <summary>TLS as the framework configures it, above what the connector does; null for none.</summary>
     public required SslClientAuthenticationOptions? Tls { get; init; }
 

@@ -15,9 +15,9 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
     public IReadOnlyList<string>? CertificateNames => _names;
 
     /// <summary>Opens a connection.</summary>
-    public async ValueTask<Stream> ConnectAsync(DnsEndPoint host, bool isHttp2, CancellationToken cancellation)
+    public async ValueTask<Stream> ConnectAsync(DnsEndPoint host, HostChoice? choice, bool isHttp2, CancellationToken cancellation)
     {
-        Stream connection = await NodeSocket.ConnectAsync(host, cancellation).ConfigureAwait(false);
+        Stream connection = await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
         if (tls is null)
             return connection;
         try
@@ -28,7 +28,7 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
         catch (TlsRefusedException refused) when (mayFallBack && !refused.IsCertificateRefused)
         {
             _names = null;
-            return await NodeSocket.ConnectAsync(host, cancellation).ConfigureAwait(false);
+            return await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
         }
     }
 }

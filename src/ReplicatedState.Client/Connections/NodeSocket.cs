@@ -13,16 +13,18 @@ internal static class NodeSocket
 {
     private static readonly TimeSpan FallbackDelay = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Connects to a host.</summary>
+    /// <summary>Connects to a host. Without a choice, its addresses are tried in the resolver's order.</summary>
     /// <exception cref="SocketException">The host is unknown, or none of its addresses accepted a connection.</exception>
-    public static async Task<Stream> ConnectAsync(DnsEndPoint host, CancellationToken cancellation)
+    public static async Task<Stream> ConnectAsync(DnsEndPoint host, HostChoice? choice, CancellationToken cancellation)
     {
-        IPAddress[] addresses = await Dns.GetHostAddressesAsync(host.Host, cancellation).ConfigureAwait(false);
+        IPAddress[] addresses = await (choice?.ResolveAsync(host.Host, cancellation) ?? Dns.GetHostAddressesAsync(host.Host, cancellation))
+            .ConfigureAwait(false);
         if (addresses.Length == 0)
             throw new SocketException((int)SocketError.HostNotFound);
-        return new NetworkStream(
-            await ConnectAsync([.. addresses.Select(address => new IPEndPoint(address, host.Port))], cancellation).ConfigureAwait(false),
-            ownsSocket: true);
+        Socket socket =
+            await ConnectAsync([.. addresses.Select(address => new IPEndPoint(address, host.Port))], cancellation).ConfigureAwait(false);
+        choice?.OnConnected(((IPEndPoint)socket.RemoteEndPoint!).Address);
+        return new NetworkStream(socket, ownsSocket: true);
     }
 
     /// <summary>Returns the first connection that succeeds, and cancels the other attempts.</summary>

@@ -68,7 +68,8 @@ internal sealed class GrpcConnection : IDisposable
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = _settings.ConnectTimeout,
-            ConnectCallback = (context, cancellation) => _connector.ConnectAsync(context.DnsEndPoint, isHttp2: true, cancellation),
+            ConnectCallback = (context, cancellation) =>
+                _connector.ConnectAsync(context.DnsEndPoint, _settings.Choice, isHttp2: true, cancellation),
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,

@@ -19,6 +19,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
     private readonly Lock _gate = new();
     private readonly ConnectionSettings _connections;
+    private readonly ClusterPin _cluster;
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
@@ -35,12 +36,19 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private long _dialledAt;
     private long _renewAt;
     private Task _serving = Task.CompletedTask;
+    private string? _lastMismatch;
     private bool _disposed;
 
     /// <summary>Creates an endpoint that connects on first use.</summary>
     public GrpcEndpoint(string address, ReplicatedStateClientOptions options, ILogger<GrpcEndpoint> logger)
+        : this(address, options, new ClusterPin(options.ClusterId), logger)
+    {
+    }
+
+    internal GrpcEndpoint(string address, ReplicatedStateClientOptions options, ClusterPin cluster, ILogger<GrpcEndpoint> logger)
     {
         Address = address;
+        _cluster = cluster;
         _time = options.TimeProvider;
         _resultSizeMax = options.MaxMessageSize;
         _security = options.Security;
@@ -121,9 +129,11 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             // The loop serves all callers, so the async-locals of the first caller must not flow into it.
             using (DetachedFlow.Enter())
             {
-                if (_stream is { IsThroughGateway: true })
+                if (_stream is { IsNodeUnavailable: true })
+                    _connections.Choice?.Leave();
+                if (_stream is { IsThroughGateway: true } or { IsNodeUnavailable: true })
                 {
-                    // A load balancer chooses a node for each connection, and gRPC would put the new stream on the old one.
+                    // DNS and load balancers choose a node for each connection, and gRPC would put the new stream on the old one.
                     _serving = DisposeAfterAsync(_serving, _dialler);
                     _dialler = new NodeDialler(Address, _connections, _logger);
                 }
@@ -138,7 +148,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     private bool NeedsAnotherNode(CallStream stream) =>
-        stream is { IsThroughGateway: true, IsNodeUnavailable: true } && _time.GetElapsedTime(_dialledAt) >= RedialInterval;
+        stream.IsNodeUnavailable
+        && (stream.IsThroughGateway || _connections.Choice is { HasSeveral: true })
+        && _time.GetElapsedTime(_dialledAt) >= RedialInterval;
 
     private static async Task DisposeAfterAsync(Task serving, NodeDialler dialler)
     {
@@ -164,9 +176,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         try
         {
             await _opening.ExecuteAsync(
-                static async (state, cancellation) =>
-                    await state.stream.OpenAsync(state._dialler, state._security, cancellation).ConfigureAwait(false),
-                (stream, _dialler, _security),
+                static (state, cancellation) => state.endpoint.OpenAsync(state.stream, state._dialler, cancellation),
+                (endpoint: this, stream, _dialler),
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException)
@@ -180,6 +191,18 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         LogOpened(_logger, Address, stream.Transport);
         string end = await stream.ServeAsync().ConfigureAwait(false);
         LogEnded(_logger, Address, end);
+    }
+
+    private async ValueTask OpenAsync(CallStream stream, NodeDialler dialler, CancellationToken cancellation)
+    {
+        await stream.OpenAsync(dialler, _security, cancellation).ConfigureAwait(false);
+        string? mismatch = stream.EndIfForeign(_cluster);
+        bool isNews = Interlocked.Exchange(ref _lastMismatch, mismatch) != mismatch;
+        if (mismatch is null)
+            return;
+        if (isNews)
+            LogForeign(_logger, Address, mismatch);
+        throw new RpcException(new Status(StatusCode.Unavailable, mismatch));
     }
 
     private ResiliencePipeline CreateOpening(ReplicatedStateClientOptions options)
@@ -213,4 +236,10 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
     [LoggerMessage(82, LogLevel.Debug, "The stream to {Address} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, string address, string reason);
+
+    [LoggerMessage(
+        84,
+        LogLevel.Warning,
+        "The client sends no calls to {Address}: {Reason}. Check its Endpoints, unless the address has just been given to another node.")]
+    private static partial void LogForeign(ILogger logger, string address, string reason);
 }

@@ -1,13 +1,15 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.Client.Grpc;
 
-/// <summary>Creates endpoints that reach the nodes over gRPC.</summary>
+/// <summary>Creates endpoints that reach the nodes of one cluster over gRPC.</summary>
 public sealed class GrpcEndpointFactory(ReplicatedStateClientOptions options, ILoggerFactory? loggers = null) : IClientEndpointFactory
 {
     private readonly ILogger<GrpcEndpoint> _logger = (loggers ?? NullLoggerFactory.Instance).CreateLogger<GrpcEndpoint>();
+    private readonly ClusterPin _cluster = new(options.ClusterId);
 
     /// <inheritdoc/>
-    public IClientEndpoint Create(string address) => new GrpcEndpoint(address, options, _logger);
+    public IClientEndpoint Create(string address) => new GrpcEndpoint(address, options, _cluster, _logger);
 }

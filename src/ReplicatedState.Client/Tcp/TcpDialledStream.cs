@@ -30,8 +30,8 @@ internal sealed class TcpDialledStream(Stream connection, IReadOnlyList<string>?
         using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var uri = new Uri($"http://{address}");
         NodeConnector connector = settings.Connect();
-        Stream connection = await connector.ConnectAsync(new DnsEndPoint(uri.IdnHost, uri.Port), isHttp2: false, opening.Token)
-            .ConfigureAwait(false);
+        Stream connection = await connector
+            .ConnectAsync(new DnsEndPoint(uri.IdnHost, uri.Port), settings.Choice, isHttp2: false, opening.Token).ConfigureAwait(false);
         SslStream? encrypted = settings.Tls is null ? null : new SslStream(connection);
         connection = encrypted ?? connection;
         var stream = new TcpDialledStream(connection, connector.CertificateNames, settings);

@@ -23,6 +23,9 @@ internal static class ClientProtocol
     /// <summary>The header with which a node says that the dialled address may lead to another node on the next connection.</summary>
     public const string GatewayHeader = "consensus-gateway";
 
+    /// <summary>The header in which a node names its <c>cluster_id</c>.</summary>
+    public const string ClusterHeader = "consensus-cluster-id";
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

@@ -24,6 +24,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         Metadata headers = ClientProtocol.Accept(transport.Settings.MaxMessageSize);
         if (node is IClientGateway)
             headers.Add(ClientProtocol.GatewayHeader, "1");
+        if (transport.Settings.ClusterId is { } cluster)
+            headers.Add(ClientProtocol.ClusterHeader, cluster);
 
         // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
         // were lost.

@@ -40,12 +40,13 @@ internal sealed class NodeHost : IAsyncDisposable
         int? localPort = null,
         TimeProvider? time = null,
         bool isTcp = false,
-        Action<ListenOptions>? listen = null)
+        Action<ListenOptions>? listen = null,
+        IPAddress? address = null)
     {
         var log = new ListLogger();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(log).SetMinimumLevel(LogLevel.Debug);
-        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, endpoint =>
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.Listen(address ?? IPAddress.Loopback, port, endpoint =>
         {
             endpoint.Protocols = HttpProtocols.Http2;
             listen?.Invoke(endpoint);

@@ -79,6 +79,8 @@ spec:
           env:
             - name: POD_NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            # A pod's IP address may go to a pod of another cluster. Nodes and clients tell them apart by this name.
+            - { name: CONSENSUS_CLUSTER_ID, value: replicated-service.$(POD_NAMESPACE) }
             - name: CONSENSUS_NODE_ID
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: CONSENSUS_BIND_ADDR

@@ -1,0 +1,87 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Client;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests.Clients;
+
+/// <summary>An address may lead to a node of another cluster, and a name to several nodes.</summary>
+public abstract class NodeChoiceTests(bool isTcp)
+{
+    private static readonly IPAddress Second = IPAddress.Parse("127.0.0.2");
+
+    public sealed class OverGrpc() : NodeChoiceTests(isTcp: false);
+
+    public sealed class OverTcp() : NodeChoiceTests(isTcp: true);
+
+    [Fact]
+    public async Task A_client_stays_with_its_cluster_when_a_node_of_another_takes_a_members_address()
+    {
+        ScriptedNode foreign = ScriptedNode.Echo(), member = ScriptedNode.Echo();
+        NodeHost first = await StartAsync("prod", ScriptedNode.Echo());
+        await using NodeHost second = await StartAsync("prod", member);
+        using var loggers = new LoggerFactory([second.Log]);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
+        await QueryAsync(client);
+        await first.DisposeAsync();
+        await second.LoggedAsync("ended:");
+        await using NodeHost successor = await StartAsync("staging", foreign, first.Port);
+
+        await QueryAsync(client);
+
+        Assert.Empty(foreign.Requests);
+        Assert.Single(member.Requests);
+        await second.LoggedAsync($"sends no calls to {first.Address}: the node belongs to the cluster 'staging'");
+    }
+
+    [Fact]
+    public async Task A_client_that_is_told_its_cluster_refuses_another_from_the_first_call()
+    {
+        ScriptedNode foreign = ScriptedNode.Echo();
+        await using NodeHost host = await StartAsync("staging", foreign);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { host.Address }, ClusterId = "prod", Resilience = { MaxRetries = 0 } });
+
+        ClusterUnreachableException refusal = await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+
+        Assert.Contains("belongs to the cluster 'staging', and this client to 'prod'", refusal.Message, StringComparison.Ordinal);
+        Assert.Empty(foreign.Requests);
+    }
+
+    [Fact]
+    public async Task A_node_of_a_release_that_names_no_cluster_gets_calls()
+    {
+        await using NodeHost host = await StartAsync(cluster: null, ScriptedNode.Echo());
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address }, ClusterId = "prod" });
+
+        await QueryAsync(client);
+    }
+
+    [SkippableTheory]
+    [InlineData("prod")]
+    [InlineData("staging")]
+    public async Task A_client_tries_the_other_addresses_of_a_name_whose_first_node_is_of_no_use(string clusterOfFirst)
+    {
+        Skip.If(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
+        var waiting = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, ReplyStatus.NoLeader));
+        await using NodeHost first = await StartAsync(clusterOfFirst, waiting);
+        await using NodeHost second = await StartAsync("prod", ScriptedNode.Echo(), first.Port, Second);
+        await using var client = new ReplicatedStateClient(new()
+        {
+            Endpoints = { $"nodes.example:{first.Port}" },
+            ClusterId = "prod",
+            Resolve = static (_, _) => Task.FromResult<IPAddress[]>([IPAddress.Loopback, Second]),
+        });
+
+        await QueryAsync(client);
+    }
+
+    private static async Task QueryAsync(ReplicatedStateClient client)
+    {
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([7]), default, default);
+        Assert.Equal([7], reply.Bytes.ToArray());
+    }
+
+    private Task<NodeHost> StartAsync(string? cluster, ScriptedNode node, int port = 0, IPAddress? address = null) =>
+        NodeHost.StartAsync(node, options => options.ClusterId = cluster, port, isTcp: isTcp, address: address);
+}
