@@ -12,6 +12,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 {
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private (string Node, string? Reason) _lastFailure;
+    private (string? Address, string? Reason) _unreachedLeader;
     private ConsensusException? _lastRefusal;
     private int _halted;
     private int _overloaded;
@@ -74,7 +75,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
-    public ConsensusException Expire() => End(_lastRefusal ?? new ClusterUnreachableException(_lastFailure.Reason is null
+    public ConsensusException Expire() => End(WithCause(_lastRefusal) ?? new ClusterUnreachableException(_lastFailure.Reason is null
         ? $"No node answered within {Lifetime}."
         : $"No node answered. The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"));
 
@@ -121,6 +122,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
             _lastFailure = (endpoint.Address, reply.Message);
+            if (_lastRefusal is NotLeaderException redirect
+                && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
+                _unreachedLeader = (redirect.LeaderAddress, reply.Message);
             Preferred.Leave(endpoint);
             return RetryUnreached(nodes);
         }
@@ -179,6 +183,16 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 return AttemptOutcome.Failed(End(_lastRefusal!));
         }
     }
+
+    /// <summary>A follower's redirect doesn't say why the call failed: the client can't reach the address that it names.</summary>
+    private ConsensusException? WithCause(ConsensusException? refusal) =>
+        refusal is NotLeaderException { LeaderAddress: { } address } redirect && address == _unreachedLeader.Address
+            ? new NotLeaderException(
+                $"{redirect.Message} This client can't reach it at {address}: {_unreachedLeader.Reason?.TrimEnd('.')}. "
+                    + "If clients need other addresses than the nodes, set advertise_client on the nodes.",
+                redirect.LeaderName,
+                address)
+            : refusal;
 
     private void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {

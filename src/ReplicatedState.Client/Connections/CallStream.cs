@@ -48,6 +48,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     private bool _retired;
     private volatile bool _isThroughGateway;
     private volatile bool _isNodeUnavailable;
+    private volatile bool _isMisdirected;
 
     /// <param name="time">The clock for deadlines.</param>
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
@@ -79,8 +80,17 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     /// <summary>Whether the node has given a refusal that another node might not give.</summary>
     public bool IsNodeUnavailable => _isNodeUnavailable;
 
+    /// <summary>The dialled address.</summary>
+    public string? Address { get; init; }
+
+    /// <summary>Whether the node has named the dialled address as that of another node: the name has led to the wrong one.</summary>
+    public bool IsMisdirected => _isMisdirected;
+
     /// <summary>The transport of the opened stream.</summary>
     public string Transport => _call!.Transport;
+
+    /// <summary>The <c>cluster_id</c> that the node of the opened stream has named; null for none.</summary>
+    public string? ClusterId => _call!.Headers.GetValue(ClientProtocol.ClusterHeader);
 
     /// <summary>Queues a call. Returns false if the stream has ended.</summary>
     public bool TrySend(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
@@ -130,16 +140,6 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
             _call.Dispose();
         if (ClientProtocol.AcceptedBy(_call.Headers) is { } size)
             _messageSizeMax = size + ClientRequestCodec.OverheadMax;
-    }
-
-    /// <summary>Ends the opened stream before it has sent a call, if the node belongs to another cluster. Returns the reason.</summary>
-    public string? EndIfForeign(ClusterPin cluster)
-    {
-        if (cluster.Refusal(_call!.Headers.GetValue(ClientProtocol.ClusterHeader)) is not { } refusal)
-            return null;
-        _isNodeUnavailable = true;
-        End(refusal);
-        return refusal;
     }
 
     /// <summary>Sends calls and receives replies until the opened stream ends.</summary>
@@ -329,6 +329,8 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
             if ((ReplyStatus)fields.Status
                 is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
                 _isNodeUnavailable = true;
+            else if (!fields.LeaderAddress.IsEmpty && (ReplyStatus)fields.Status == ReplyStatus.NotLeader)
+                _isMisdirected |= Encoding.UTF8.GetString(fields.LeaderAddress).Equals(Address, StringComparison.OrdinalIgnoreCase);
 
             // Null if the caller cancelled the call or the attempt timed out.
             pending?.Settle(fields.ToReply());

@@ -58,6 +58,9 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
         StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
         TcpDialledStream.OpenAsync(address, settings, name, headers, greeting, cancellation);
 
+    /// <summary>Makes the next stream resolve the name again, unless a stream still uses the connection.</summary>
+    public void CloseIfUnused() => _grpc.CloseIfUnused();
+
     /// <inheritdoc/>
     public void Dispose() => _grpc.Dispose();
 

@@ -129,17 +129,13 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             // The loop serves all callers, so the async-locals of the first caller must not flow into it.
             using (DetachedFlow.Enter())
             {
-                if (_stream is { IsNodeUnavailable: true })
-                    _connections.Choice?.Leave();
-                if (_stream is { IsThroughGateway: true } or { IsNodeUnavailable: true })
-                {
-                    // DNS and load balancers choose a node for each connection, and gRPC would put the new stream on the old one.
-                    _serving = DisposeAfterAsync(_serving, _dialler);
-                    _dialler = new NodeDialler(Address, _connections, _logger);
-                }
-
+                if (_stream is not null)
+                    LeaveConnectionOf(_stream);
                 _dialledAt = _time.GetTimestamp();
-                _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), members => _onMembers?.Invoke(members));
+                _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), members => _onMembers?.Invoke(members))
+                {
+                    Address = Address,
+                };
                 _serving = Task.WhenAll(_serving, ServeAsync(_stream));
             }
 
@@ -148,9 +144,25 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     private bool NeedsAnotherNode(CallStream stream) =>
-        stream.IsNodeUnavailable
-        && (stream.IsThroughGateway || _connections.Choice is { HasSeveral: true })
+        (stream.IsMisdirected || (stream.IsNodeUnavailable && (stream.IsThroughGateway || _connections.Choice is { HasSeveral: true })))
         && _time.GetElapsedTime(_dialledAt) >= RedialInterval;
+
+    /// <summary>DNS and load balancers choose a node for each connection, and gRPC would put the next stream on the old one.</summary>
+    private void LeaveConnectionOf(CallStream old)
+    {
+        bool isOfNoUse = old.IsClosed || old.IsMisdirected || old.IsNodeUnavailable;
+        if (isOfNoUse)
+            _connections.Choice?.Leave();
+        if (old is { IsClosed: true, IsThroughGateway: false })
+        {
+            _dialler.CloseIfUnused();
+        }
+        else if (isOfNoUse || old.IsThroughGateway)
+        {
+            _serving = DisposeAfterAsync(_serving, _dialler);
+            _dialler = new NodeDialler(Address, _connections, _logger);
+        }
+    }
 
     private static async Task DisposeAfterAsync(Task serving, NodeDialler dialler)
     {
@@ -196,7 +208,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private async ValueTask OpenAsync(CallStream stream, NodeDialler dialler, CancellationToken cancellation)
     {
         await stream.OpenAsync(dialler, _security, cancellation).ConfigureAwait(false);
-        string? mismatch = stream.EndIfForeign(_cluster);
+        string? mismatch = _cluster.Refusal(stream.ClusterId);
         bool isNews = Interlocked.Exchange(ref _lastMismatch, mismatch) != mismatch;
         if (mismatch is null)
             return;

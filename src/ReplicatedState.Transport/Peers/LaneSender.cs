@@ -267,6 +267,8 @@ internal sealed partial class LaneSender : IDisposable
 
     private void OnDialFailed(Exception failure)
     {
+        // The connection may lead to another node, whose address the name had for a while.
+        _node.CloseIfUnused();
         SetWaiting(true);
         string reason = ConnectionFailure.Reason(failure);
         if (!_isRefused)

@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
@@ -75,6 +76,43 @@ public abstract class NodeChoiceTests(bool isTcp)
 
         await QueryAsync(client);
     }
+
+    [SkippableFact]
+    public async Task A_client_resolves_the_leaders_name_again_if_it_has_led_to_a_follower()
+    {
+        Skip.If(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
+        string name = "";
+        await using NodeHost follower = await StartAsync("prod", Redirecting(() => name));
+        await using NodeHost leader = await StartAsync("prod", ScriptedNode.Echo(), follower.Port, Second);
+        name = $"leader.example:{leader.Port}";
+        int lookUps = 0;
+        await using var client = new ReplicatedStateClient(new()
+        {
+            Endpoints = { name },
+            Resolve = (_, _) => Task.FromResult<IPAddress[]>([++lookUps <= (isTcp ? 2 : 1) ? IPAddress.Loopback : Second]),
+        });
+
+        await QueryAsync(client);
+    }
+
+    [Fact]
+    public async Task A_client_that_cannot_reach_the_leader_says_where_and_why()
+    {
+        NodeHost leader = await StartAsync("prod", ScriptedNode.Echo());
+        await using NodeHost follower = await StartAsync("prod", Redirecting(() => leader.Address));
+        await leader.DisposeAsync();
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { follower.Address }, Resilience = { MaxRetries = 2 } });
+
+        NotLeaderException refusal = await Assert.ThrowsAsync<NotLeaderException>(() => QueryAsync(client));
+
+        Assert.Matches($"can't reach it at {leader.Address}: the connection was refused.*advertise_client", refusal.Message);
+    }
+
+    private static ScriptedNode Redirecting(Func<string> leader) => new((_, request) =>
+    {
+        request.Payload.Release();
+        request.Complete(new NodeReply { Status = ReplyStatus.NotLeader, LeaderAddress = leader() });
+    });
 
     private static async Task QueryAsync(ReplicatedStateClient client)
     {

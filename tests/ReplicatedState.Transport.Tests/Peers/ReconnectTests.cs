@@ -18,6 +18,26 @@ public abstract class ReconnectTests(bool isTcp) : EveryTransport(isTcp)
         options.ReconnectDelayMax = TimeSpan.FromMilliseconds(100);
     };
 
+    /// <summary>Only a new connection resolves the name again, which may have led to another node.</summary>
+    [Fact]
+    public async Task Refused_lanes_are_dialled_again_on_new_connections()
+    {
+        int connections = 0;
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: Fast,
+            listen: endpoint => endpoint.Use(next => connection =>
+            {
+                Interlocked.Increment(ref connections);
+                return next(connection);
+            }),
+            isTcp: IsTcp);
+        host.Transport.Start(new RecordingReceiver { Accepts = false });
+
+        using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
+
+        await Wait.UntilAsync(() => Volatile.Read(ref connections) > 6, "the lanes have connected again and again");
+    }
+
     [Fact]
     public async Task All_lanes_reconnect_after_a_restart_of_the_peer()
     {
