@@ -26,6 +26,22 @@ public sealed class CatchingUpTests
     }
 
     [Fact]
+    public void Heartbeats_that_overtake_the_first_entries_do_not_make_a_replica_caught_up()
+    {
+        for (long nowMs = 1000; nowMs < 9000; nowMs += 100)
+        {
+            Hear(MessageKind.Heartbeat, commit: 3, atMs: nowMs);
+            _replica.Look(applied: 3, nowMs);
+        }
+
+        Hear(MessageKind.Append, commit: 205, atMs: 9000);
+        _replica.Look(applied: 23, nowMs: 9000);
+        Assert.False(_replica.HasCaughtUp);
+        _replica.Look(applied: 205, nowMs: 9100);
+        Assert.True(_replica.HasCaughtUp);
+    }
+
+    [Fact]
     public void A_replica_that_keeps_up_under_load_does_not_count_as_behind()
     {
         for (ulong i = 1; i < 1000; i++)

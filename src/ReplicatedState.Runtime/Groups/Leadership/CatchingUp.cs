@@ -7,18 +7,19 @@ namespace ReplicatedState.Runtime.Groups;
 /// The goal is the commit index of one moment; the next goal is set when it has been applied. So the age of the goal says how long this
 /// replica needs to catch up, however heavy its commands are.
 /// </remarks>
-/// <param name="settleMs">
-/// How long the first messages of a leader don't count: its first heartbeats may carry only the commit index up to which it knows this
-/// replica's log.
-/// </param>
+/// <param name="settleMs">How long the first messages of a leader don't count: a new leader's commit index may be out of date.</param>
 internal sealed class CatchingUp(long settleMs)
 {
+    /// <summary>A leader probes a member that has reconnected. This limit only keeps a replica from waiting for ever without that.</summary>
+    private const long AppendAwaitedMsMax = 60_000;
+
     private long _firstHeardAtMs = long.MaxValue;
     private long _heardAtMs;
     private long _goalAtMs;
     private ulong _goal;
     private ulong _offered;
     private bool _hasGoal;
+    private bool _knowsCommit;
 
     /// <summary>The highest commit index that a leader has sent; on the leader, its own.</summary>
     public ulong Committed { get; private set; }
@@ -38,6 +39,7 @@ internal sealed class CatchingUp(long settleMs)
         if (message.Kind is not (MessageKind.Append or MessageKind.Heartbeat or MessageKind.Snapshot))
             return;
         Note(message.Commit, nowMs);
+        _knowsCommit |= message.Kind != MessageKind.Heartbeat;
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs);
     }
 
@@ -54,6 +56,7 @@ internal sealed class CatchingUp(long settleMs)
     public void Lead(ulong committed, long nowMs)
     {
         Note(committed, nowMs);
+        _knowsCommit = true;
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs - settleMs);
     }
 
@@ -66,7 +69,8 @@ internal sealed class CatchingUp(long settleMs)
         ulong offered = Volatile.Read(ref _offered);
         Committed = Math.Max(Committed, offered);
         SilenceMs = _firstHeardAtMs == long.MaxValue ? 0 : nowMs - _heardAtMs;
-        if (_firstHeardAtMs == long.MaxValue || nowMs - _firstHeardAtMs < settleMs)
+        // Heartbeats commit only what this log has, and on a slow link they arrive long before the first Append.
+        if (_firstHeardAtMs == long.MaxValue || nowMs - _firstHeardAtMs < (_knowsCommit || offered > 0 ? settleMs : AppendAwaitedMsMax))
             return;
         if (!_hasGoal || applied >= _goal)
         {
