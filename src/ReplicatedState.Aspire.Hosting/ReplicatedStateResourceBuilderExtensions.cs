@@ -74,7 +74,19 @@ public static class ReplicatedStateResourceBuilderExtensions
         builder.Services.AddHealthChecks().Add(new HealthCheckRegistration(
             check, services => new MajorityCheck(resource, services.GetRequiredService<ResourceNotificationService>()), null, null));
         resource.Nodes = [.. Enumerable.Range(1, nodes).Select(number => add($"{name}-{number}").Resource)];
+        builder.Eventing.Subscribe<BeforeStartEvent>((_, _) => RefuseDataOfMoreNodes(resource));
         return cluster.WithNodes(node => Configure(node, resource, $"/{pathPrefix.Trim('/')}".TrimEnd('/')));
+    }
+
+    /// <summary>The members are stored with the data, so fewer nodes might wait for a majority for ever.</summary>
+    private static Task RefuseDataOfMoreNodes(ReplicatedStateResource cluster)
+    {
+        string further = Path.Combine(cluster.DataDirectory, $"{cluster.Name}-{cluster.Nodes.Count + 1}");
+        return Directory.Exists(further)
+            ? throw new DistributedApplicationException(
+                $"The data of the cluster '{cluster.Name}' is that of more nodes than {cluster.Nodes.Count}. "
+                + $"Delete {cluster.DataDirectory}, or only {further} if that member was removed.")
+            : Task.CompletedTask;
     }
 
     /// <summary>The endpoints have no proxy, which would accept connections for a stopped node and so hide its loss.</summary>

@@ -26,4 +26,7 @@ public readonly record struct PeerProgress(
 
     /// <summary>The last <see cref="Message.ReadRound"/> that the member has answered.</summary>
     public ulong ConfirmedRound { get; init; }
+
+    /// <summary>The priority that the member has last reported.</summary>
+    public int Priority { get; init; }
 }

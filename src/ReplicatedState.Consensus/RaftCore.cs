@@ -126,6 +126,7 @@ public sealed partial class RaftCore
         {
             HasLostEntries = p.HasLostEntries,
             ConfirmedRound = p.ConfirmedRound,
+            Priority = p.Priority,
         };
     }
 

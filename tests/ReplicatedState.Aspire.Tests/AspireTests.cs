@@ -41,6 +41,16 @@ public sealed class AspireTests : IDisposable
     }
 
     [Fact]
+    public async Task The_data_of_a_larger_cluster_is_refused_with_the_way_out()
+    {
+        Directory.CreateDirectory(Path.Combine(_data, "orders-4"));
+
+        Exception refusal = await Assert.ThrowsAsync<AggregateException>(() => StartAsync("11000-12999", absent: null));
+
+        Assert.Contains($"Delete {_data}", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_project_is_found_by_the_clusters_name_or_given_as_a_type()
     {
         IDistributedApplicationBuilder builder = Builder();

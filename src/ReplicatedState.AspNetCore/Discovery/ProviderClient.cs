@@ -99,7 +99,9 @@ internal sealed class ProviderClient : IDisposable
         catch (Exception failure) when (!isWatch && IsServerAtFault(failure, TimeProvider.System.GetElapsedTime(sentAt)))
         {
             Interlocked.CompareExchange(ref _current, (server + 1) % _servers.Length, server);
-            throw;
+            if (failure is not HttpRequestException { StatusCode: null, InnerException: not null } unanswered)
+                throw;
+            throw new HttpRequestException(Explain(unanswered, _servers[server]), unanswered);
         }
     }
 
@@ -110,6 +112,15 @@ internal sealed class ProviderClient : IDisposable
     private bool IsServerAtFault(Exception failure, TimeSpan waited) => failure is OperationCanceledException
         ? waited > _options.Timeout / 2
         : failure is not HttpRequestException { StatusCode: < HttpStatusCode.InternalServerError };
+
+    /// <summary>A server closes the connection if it expects TLS, or a certificate. HttpClient reports only "an error occurred".</summary>
+    private static string Explain(HttpRequestException failure, Uri server) => failure.HttpRequestError switch
+    {
+        HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError => failure.Message,
+        _ => $"{server} gave no answer: {failure.GetBaseException().Message.TrimEnd('.')}. " + (server.Scheme == Uri.UriSchemeHttp
+            ? "If it expects TLS, write https:// and set discovery.ca_file"
+            : "If it expects a client certificate, set discovery.cert_file"),
+    };
 
     private static JsonNode Parse(string text)
     {

@@ -40,7 +40,7 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
                 if (member.IsConnected && _unreachable.Remove(member.Name))
                     Emit(ConsensusEventKind.MemberReachable, member.Name);
                 else if (!member.IsConnected && _unreachable.Add(member.Name))
-                    Emit(ConsensusEventKind.MemberUnreachable, member.Name, member.Trouble);
+                    Emit(ConsensusEventKind.MemberUnreachable, member.Name, member.Trouble ?? "it doesn't answer");
             }
         }
     }

@@ -75,4 +75,11 @@ public sealed class ConsensusEvent
 
     /// <summary>When this node noticed the event, by its wall clock.</summary>
     public DateTimeOffset Time { get; internal set; }
+
+    /// <summary>The event in one line, such as <c>LeaderElected n2, group bank, term 3</c>.</summary>
+    public override string ToString() => $"{Kind} {NodeId}"
+        + (Group is null ? "" : $", group {Group}")
+        + (Term is null ? "" : $", term {Term}")
+        + (Index is null ? "" : $", index {Index}")
+        + (Reason is null ? "" : $": {Reason}");
 }

@@ -237,6 +237,8 @@ internal sealed class GroupReplica
         {
             if (message is { Kind: MessageKind.HeartbeatResponse, Reject: false })
                 message.Applied = Parts.Trust.Claim();
+            else if (message.Kind == MessageKind.TimeoutNow)
+                Parts.Succession.OnTransfer(Description, message.To);
             Shard.Outbox.Add(message, _core);
         }
 

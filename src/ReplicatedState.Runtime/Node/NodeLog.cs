@@ -15,6 +15,9 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(2, LogLevel.Information, "Group {Group} ({GroupName}): {Role} in term {Term}, leader {Leader}")]
     public partial void RoleChanged(GroupId group, string groupName, RaftRole role, ulong term, string leader);
 
+    [LoggerMessage(49, LogLevel.Information, "Group {Group} ({GroupName}): this leader transfers leadership to '{Node}'{Remark}.")]
+    public partial void Transferring(GroupId group, string groupName, string node, string remark);
+
     [LoggerMessage(3, LogLevel.Warning, "Group {Group} ({GroupName}): the command at {Index} threw")]
     public partial void CommandFailed(Exception exception, GroupId group, string groupName, ulong index);
 

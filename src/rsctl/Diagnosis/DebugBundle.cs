@@ -65,7 +65,8 @@ internal static class DebugBundle
         IEnumerable<Part> silentMembers = NodeView.Best(views).Members
             .Select(static member => member.Text("id"))
             .Except(views.Select(static view => view.NodeId))
-            .Select(static name => new Part(name, null, "This member answered neither at an endpoint nor at an advertised address."));
+            .Select(static name => new Part(
+                name, null, "This member answered neither at an endpoint nor at an advertised address (http_addr, advertise_http)."));
         IEnumerable<Part> silentEndpoints =
             views.Where(static view => view.Status is null).Select(static view => new Part(view.Client.Name, null, view.Failure!.Message));
         // Two endpoints may have one name, such as a node and its copy. Then both are of interest.

@@ -33,10 +33,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
     public async Task An_expired_lease_is_replaced_and_an_old_process_does_not_deregister_its_successor()
     {
         using var authority = new TestAuthority();
-        string certificate = authority.Issue("etcd.pem", ["etcd"]);
-        (_options.CaFile, _options.CertFile) = (authority.CaFile, authority.Issue("node.pem", ["n1"]));
-        await using ChildProcess etcd = await ServeAsync(
-            $"--cert-file={certificate}", $"--key-file={certificate}", $"--trusted-ca-file={authority.CaFile}", "--client-cert-auth");
+        await using ChildProcess etcd = await ServeMutualTlsAsync(authority);
         using EtcdDiscovery old = new(_options), successor = new(_options);
         _options.Ttl = TimeSpan.FromSeconds(2);
         await old.RegisterAsync("n1", "old:1", default);
@@ -51,6 +48,19 @@ public sealed class EtcdDiscoveryTests : IDisposable
         await successor.RegisterAsync("n1", "old:1", default);
         await old.DeregisterAsync("n1", default);
         Assert.Equal(["old:1"], await successor.FindAsync(default));
+    }
+
+    [SkippableFact]
+    public async Task A_call_without_TLS_or_without_a_certificate_names_the_missing_key()
+    {
+        using var authority = new TestAuthority();
+        await using ChildProcess etcd = await ServeMutualTlsAsync(authority);
+        using var plain = new EtcdDiscovery(new DiscoverySection { Type = "etcd", Endpoints = { _options.Endpoints[0] } });
+        using var anonymous =
+            new EtcdDiscovery(new DiscoverySection { Type = "etcd", Endpoints = { _options.Endpoints[0] }, CaFile = authority.CaFile });
+
+        Assert.Matches("discovery.ca_file", (await Assert.ThrowsAsync<HttpRequestException>(() => plain.FindAsync(default))).Message);
+        Assert.Matches("discovery.cert_file", (await Assert.ThrowsAsync<HttpRequestException>(() => anonymous.FindAsync(default))).Message);
     }
 
     [SkippableFact]
@@ -89,6 +99,14 @@ public sealed class EtcdDiscoveryTests : IDisposable
     {
         using var client = new ProviderClient(_options, "Authorization", () => token);
         return await client.CallAsync(HttpMethod.Post, $"v3/{method}", JsonNode.Parse(json), default).WaitAsync(Eventually.Patience);
+    }
+
+    private Task<ChildProcess> ServeMutualTlsAsync(TestAuthority authority)
+    {
+        string certificate = authority.Issue("etcd.pem", ["etcd"]);
+        (_options.CaFile, _options.CertFile) = (authority.CaFile, authority.Issue("node.pem", ["n1"]));
+        return ServeAsync(
+            $"--cert-file={certificate}", $"--key-file={certificate}", $"--trusted-ca-file={authority.CaFile}", "--client-cert-auth");
     }
 
     private async Task<ChildProcess> ServeAsync(params string[] more)

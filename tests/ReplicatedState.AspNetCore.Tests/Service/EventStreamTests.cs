@@ -67,6 +67,11 @@ public sealed class EventStreamTests
     }
 
     [Fact]
+    public void An_event_prints_its_fields() => Assert.Equal(
+        "LeaderElected n2, group bank, term 3",
+        $"{new ConsensusEvent { Kind = ConsensusEventKind.LeaderElected, NodeId = "n2", Group = "bank", Term = 3 }}");
+
+    [Fact]
     public async Task A_member_is_reported_when_it_is_added_promoted_and_removed()
     {
         await using ShopCluster cluster = await ShopCluster.FormAsync();

@@ -99,7 +99,7 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
         await Expect(page.Locator("#group")).ToHaveValueAsync(Markup);
         await Expect(page.Locator("#members .badge")).ToHaveTextAsync("healthy");
         await page.ClickAsync("#snapshot");
-        await Expect(page.Locator("#outcome")).ToContainTextAsync("has a snapshot at");
+        await Expect(page.Locator("#outcome")).ToContainTextAsync("node-1 has a snapshot at");
         await Expect(page.Locator("#log-range")).ToContainTextAsync("Snapshot at");
         await page.GotoAsync($"{prefix}ui/#group=missing");
         await Expect(page.Locator("#alarm")).ToContainTextAsync(Markup);

@@ -51,8 +51,11 @@ public sealed class SlowMachineTests : IDisposable
         cluster.RunFor(60_000);
         Assert.Equal((false, term + 1), (preferred.Leads(), preferred.Group()!.Term));
 
+        int explained = cluster.Nodes.Sum(static node => node.Log.Count("which ranks higher"));
         preferred.Actors.Release();
         cluster.RunUntil(() => preferred.Leads());
+        Assert.Equal(explained + 1, cluster.Nodes.Sum(static node => node.Log.Count("which ranks higher")));
+        Assert.Equal((1, 0), (preferred.Log.Count("transfers leadership"), preferred.Log.Count("which ranks higher")));
     }
 
     [Fact]

@@ -6,8 +6,11 @@ import { count } from './format.js';
 
 let current = null;
 let isBusy = false;
+let outcomeTerm = null;
 
 export function offerActions(frame, members) {
+  // An outcome such as "n3 was elected" is out of date in a later term.
+  if (!isBusy && outcomeTerm !== null && frame.cluster.term > outcomeTerm) show('outcome');
   current = frame;
   const successors = members.filter(member => member.isConnected && member.role === 'follower').map(member => member.id);
   showOptions('successor', successors);
@@ -25,7 +28,7 @@ export function withdrawActions() {
 
 const mayAct = () => current !== null && !current.refusal && !isBusy;
 
-const mayTransfer = () => mayAct() && byId('successor').value !== '';
+const mayTransfer = () => mayAct() && current.cluster.has_quorum && byId('successor').value !== '';
 
 // A button with the attribute "disabled" would lose the keyboard's focus.
 function updateButtons() {
@@ -35,8 +38,11 @@ function updateButtons() {
 
 async function act(progress, route, body, describe) {
   report('', progress, true);
+  outcomeTerm = null;
   try {
-    report('good', describe(await post(route, current.group, body)));
+    const answer = await post(route, current.group, body);
+    if (route === 'leader/transfer') outcomeTerm = answer.term;
+    report('good', describe(answer));
   } catch (error) {
     report('bad', error instanceof Refusal ? error.message : "The node didn't answer, so the outcome is unknown.");
   }
@@ -51,8 +57,7 @@ function report(tone, text, isUnderWay = false) {
 
 byId('snapshot').onclick = () => {
   if (!mayAct()) return;
-  const { node } = current;
-  act('Writing a snapshot…', 'snapshot', {}, ({ index }) => `${node} has a snapshot at ${count(index)}.`);
+  act('Writing a snapshot…', 'snapshot', {}, ({ node, index }) => `${node ?? 'A node'} has a snapshot at ${count(index)}.`);
 };
 
 byId('transfer').onclick = () => {

@@ -24,9 +24,11 @@ export function useCredential(text) {
   authorization = { Authorization: `Bearer ${String.fromCharCode(...bytes)}` };
 }
 
+/** Returns the answer with the name of its node, which behind a load balancer may not be the node of the stream. */
 export async function post(route, group, body = {}) {
   const options = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
-  return (await request(`../${route}`, group, options)).json();
+  const response = await request(`../${route}`, group, options);
+  return { ...await response.json(), node: response.headers.get('X-Consensus-Node-ID') };
 }
 
 /** Yields a group's frames. Throws if the node is silent for long: a frozen process or a cut cable closes no connection. */

@@ -69,8 +69,10 @@ function showLoss(error) {
     showAlarm(error.message, chosenGroup() && html('a', { href: '#' }, 'Show the first group'));
     return;
   }
+  // Members that listen only on their own computers all advertise the address of the node that is gone.
+  const own = last?.members.find(member => member.isSelf)?.httpAddress;
   const links = (last?.members ?? [])
-    .filter(member => !member.isSelf && /^https?:\/\//.test(member.httpAddress))
+    .filter(member => member.httpAddress !== own && /^https?:\/\//.test(member.httpAddress))
     .map(member => html('a', { href: member.httpAddress + last.path + location.hash }, member.id));
   showAlarm(
     html('b', {}, `${last?.node ?? 'The node'} doesn't answer.`),

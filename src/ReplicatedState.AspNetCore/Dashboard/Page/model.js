@@ -22,7 +22,7 @@ export function membersOf(frame) {
       role: replica?.role.endsWith('candidate') ? 'candidate' : node.role,
       health,
       tone: tones[health] ?? '',
-      trouble: health === 'connected' ? 'It sent no figures: it is busy, or has an older release.' : figures?.trouble ?? node.trouble,
+      trouble: health === 'connected' ? 'It sent no figures: it is busy or frozen, or has an older release.' : figures?.trouble ?? node.trouble,
       address: `${node.address.includes(':') ? `[${node.address}]` : node.address}:${node.port}`,
       httpAddress: http_address,
       labels: Object.entries(labels).map(([name, value]) => `${name}: ${value}`).join(', '),

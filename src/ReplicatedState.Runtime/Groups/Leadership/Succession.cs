@@ -21,6 +21,14 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// <summary>The role or the leader has changed.</summary>
     public void OnLeaderChanged(long nowMs) => _leadsSinceMs = nowMs;
 
+    /// <summary>The core tells a successor to campaign. Without a line in the log, that would look like a lost election.</summary>
+    public void OnTransfer(ClusterGroup group, RaftId successor)
+    {
+        bool ranksHigher = core.ProgressOf(successor)?.Priority > node.Options.Raft.Priority;
+        string remark = ranksHigher ? ", which ranks higher (election.preferred_zones, election.priority)" : "";
+        node.Log.Transferring(group.Id, group.Name, view.NameOf(successor), remark);
+    }
+
     /// <summary>
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
