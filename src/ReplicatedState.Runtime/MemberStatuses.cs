@@ -24,10 +24,16 @@ internal static class MemberStatuses
                 Labels = member.Labels,
                 ClientAddress = parts.ClientAddresses.Of(member.Name),
                 Reconnects = peer?.Reconnects ?? 0,
-                Trouble = peer is { IsConnected: false } ? peer.Trouble : null,
+                Trouble = peer is { IsConnected: false } ? TroubleOf(peer, parts) : null,
             });
         }
 
         return members;
     }
+
+    /// <summary>The member may run at a new address, which only discovery could tell.</summary>
+    private static string? TroubleOf(Peer peer, NodeParts parts) =>
+        peer.Trouble is { } trouble && parts.Node.Options.UsesDiscovery && parts.Addresses.Trouble is { } discovery
+            ? $"{trouble.TrimEnd('.')}; {discovery}"
+            : peer.Trouble;
 }

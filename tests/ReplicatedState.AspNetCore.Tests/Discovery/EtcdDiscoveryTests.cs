@@ -27,6 +27,11 @@ public sealed class EtcdDiscoveryTests : IDisposable
 
         await trio.StartAsync();
         await trio.AssertOneClusterAsync(before: 1);
+
+        await trio.StopAsync();
+        await trio.StartAsync(DiscoveredTrio.OtherHosts[..1]);
+        await trio.Nodes[0].HoldsAsync("the provider as a cause", async () =>
+            (await trio.Nodes[0].GetAsync("health/ready")).Text.Contains("; discovery fails: ", StringComparison.Ordinal));
     }
 
     [SkippableFact]

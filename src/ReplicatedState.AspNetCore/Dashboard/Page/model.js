@@ -1,6 +1,7 @@
 // Derives what the page shows from the node's frames.
 
 const tones = { healthy: 'good', degraded: 'warn', unhealthy: 'bad', unreachable: 'bad' };
+const noFigures = 'It sent no figures: it is busy or frozen, has an older release, or admin_api.enabled is false.';
 
 export const figuresOf = (frame, id) => frame.figures.find(figures => figures.id === id);
 
@@ -22,7 +23,7 @@ export function membersOf(frame) {
       role: replica?.role.endsWith('candidate') ? 'candidate' : node.role,
       health,
       tone: tones[health] ?? '',
-      trouble: health === 'connected' ? 'It sent no figures: it is busy or frozen, or has an older release.' : figures?.trouble ?? node.trouble,
+      trouble: health === 'connected' ? noFigures : figures?.trouble ?? node.trouble,
       address: `${node.address.includes(':') ? `[${node.address}]` : node.address}:${node.port}`,
       httpAddress: http_address,
       labels: Object.entries(labels).map(([name, value]) => `${name}: ${value}`).join(', '),

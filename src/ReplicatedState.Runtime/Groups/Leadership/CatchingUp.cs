@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <param name="settleMs">How long the first messages of a leader don't count: a new leader's commit index may be out of date.</param>
 internal sealed class CatchingUp(long settleMs)
 {
-    /// <summary>A leader probes a member that has reconnected. This limit only keeps a replica from waiting for ever without that.</summary>
+    /// <summary>A leader probes a member that has reconnected. Should it not, a replica waits only this long.</summary>
     private const long AppendAwaitedMsMax = 60_000;
 
     private long _firstHeardAtMs = long.MaxValue;
