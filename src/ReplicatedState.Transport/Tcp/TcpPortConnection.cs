@@ -9,7 +9,9 @@ namespace ReplicatedState.Transport.Tcp;
 /// <summary>An accepted socket as a connection of Kestrel. Its own thread reads it, until it turns out to be no lane of a peer.</summary>
 internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
 {
-    private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget);
+    // HTTP/2 completes the input, and still writes afterwards.
+    private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget, leaveOpen: true);
+    private static readonly StreamPipeWriterOptions Writing = new(leaveOpen: true);
     private readonly Socket _socket;
 
     /// <summary>Unlike the source of the base class it is never disposed, because a timer may abort a connection that has ended.</summary>
@@ -22,9 +24,9 @@ internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
         socket.NoDelay = true;
         (LocalEndPoint, RemoteEndPoint, ConnectionClosed) = (socket.LocalEndPoint, socket.RemoteEndPoint, _closed.Token);
 
-        // The pipes are never completed: that would return their buffers to the pool while an aborted read may still use them.
+        // An abort doesn't complete the pipes: that would return their buffers to the pool while a read may still use them.
         var stream = new SocketStream(this);
-        (Input, Output, Transport) = (PipeReader.Create(stream, Reading), PipeWriter.Create(stream), this);
+        (Input, Output, Transport) = (PipeReader.Create(stream, Reading), PipeWriter.Create(stream, Writing), this);
         Features.Set(this);
     }
 

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tcp;
@@ -101,6 +103,30 @@ public sealed class TcpPortTests
         await using var dialled = new NetworkStream(pair.Dialled);
         await dialled.CopyToAsync(received).WaitAsync(Wait.Limit);
         Assert.Equal([7], received.ToArray());
+    }
+
+    [Theory]
+    [InlineData("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0")]
+    [InlineData("GET / HTTP/1.1\r\nHost: probe\r\n\r\n")]
+    [InlineData("PRI * HTT")]
+    public async Task Callers_over_HTTP_that_leave_early_cause_no_error_in_the_log(string sent)
+    {
+        const int Callers = 50;
+        int ended = 0;
+        await using NodeHost host = await NodeHost.StartAsync(isTcp: true, listen: endpoint => endpoint.Use(next => async connection =>
+        {
+            await next(connection);
+            Interlocked.Increment(ref ended);
+        }));
+        for (int i = 0; i < Callers; i++)
+        {
+            using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            await socket.ConnectAsync(IPAddress.Loopback, host.Port);
+            await socket.SendAsync(Encoding.ASCII.GetBytes(sent));
+        }
+
+        await Wait.UntilAsync(() => Volatile.Read(ref ended) == Callers, "all connections have ended");
+        Assert.DoesNotContain(host.Log.Lines, static line => line.Level >= LogLevel.Error);
     }
 
     [Fact]
