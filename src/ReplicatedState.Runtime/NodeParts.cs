@@ -112,8 +112,7 @@ internal sealed class NodeParts
             Handshake = handshake,
             Supervisor = queue,
         };
-        int shards = options.Shards > 0 ? options.Shards : Math.Max(1, Environment.ProcessorCount / 2);
-        Shards = new ShardSet(forGroups, Groups, Math.Min(shards, NodeOptions.ShardsMax), Node.Stop, closed);
+        Shards = new ShardSet(forGroups, Groups, options.ShardCount, Node.Stop, closed);
         View.Changed += _ => queue.CheckNow();
         var reconciler = new GroupReconciler(View, Groups);
         var versions = new VersionOrders(View, Groups, handshake, queue, reconciler);

@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>
 /// The actor that owns some of a node's groups: it takes their mail, and decides which thread runs a turn of <see cref="ShardGroups"/>.
 /// </summary>
-internal sealed class Shard : ISpinningActor
+internal sealed class Shard : ISpinningActor, IHandoffActor
 {
     /// <summary>The limit of waiting mail from outside.</summary>
     private const int MailMax = 65_536;
@@ -37,7 +37,7 @@ internal sealed class Shard : ISpinningActor
         _closedDown = closedDown;
         Clock = new ShardClock(_node.Clock, _node.Options.Raft.TickMs);
         _groups = new ShardGroups(services, this, directory, handedOver);
-        Outbox = new ShardOutbox(services.Sender.NewAssembler());
+        Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
     }
 
     /// <inheritdoc/>
@@ -45,6 +45,12 @@ internal sealed class Shard : ISpinningActor
 
     /// <inheritdoc/>
     public bool ExpectsWorkSoon => _services.Admission.Calls > 0;
+
+    /// <summary>A command that takes long holds up the thread that runs it, so that thread must have no other shard to serve.</summary>
+    public bool AllowsHandoff => _node.Options.ShardCount == 1 && !_node.IsStopped;
+
+    /// <inheritdoc/>
+    public bool Blocks => false;
 
     /// <summary>The clocks, as this shard reads them.</summary>
     public ShardClock Clock { get; }
@@ -104,7 +110,7 @@ internal sealed class Shard : ISpinningActor
         // A frame that alone exceeds the limit is taken when nothing else waits. Otherwise its sender would repeat it for ever.
         if ((waiting <= FrameBytesMax || waiting == bytes) && _mailbox.TryPost(ShardMail.Frame(frame)))
         {
-            if (!TryTurnHere())
+            if ((AllowsHandoff && Handoff.Current is not null) || !TryTurnHere())
                 _wake?.Wake();
             return true;
         }
@@ -137,19 +143,22 @@ internal sealed class Shard : ISpinningActor
             if (!_node.IsStopped)
             {
                 ReadOnlySpan<ShardMail> mails = _mailbox.Drain();
-                bool hasMore = TurnOrFail(mails, isOwnThread: true);
+                bool hasMore = TurnOrFail(mails, isActorThread: true);
                 if (!_node.IsStopped)
                     return hasMore || !mails.IsEmpty;
             }
         }
 
+        // Closing waits for the node's other threads, so it is left to the shard's own.
+        if (Handoff.Current is not null)
+            return true;
         Close();
         return false;
     }
 
     /// <summary>
-    /// Runs a turn on the thread that has received a frame, because waking the shard's thread costs more than most turns. Ticks, commands
-    /// and rare mail stay on that thread, with its stack and its culture. Returns false if work is left for it.
+    /// Runs a turn on a thread that has received a frame and takes no <see cref="Handoff"/>, such as one of the pool. Ticks, commands and
+    /// rare mail are left to the shard's thread, with its stack and its culture. Returns false if work is left for it.
     /// </summary>
     private bool TryTurnHere()
     {
@@ -159,7 +168,7 @@ internal sealed class Shard : ISpinningActor
         {
             return !_node.IsStopped
                 && _mailbox.DrainIfAll(static mail => mail.Kind is ShardMailKind.Frame or ShardMailKind.Request) is [_, ..] mails
-                && !TurnOrFail(mails, isOwnThread: false);
+                && !TurnOrFail(mails, isActorThread: false);
         }
         finally
         {
@@ -167,11 +176,11 @@ internal sealed class Shard : ISpinningActor
         }
     }
 
-    private bool TurnOrFail(ReadOnlySpan<ShardMail> mails, bool isOwnThread)
+    private bool TurnOrFail(ReadOnlySpan<ShardMail> mails, bool isActorThread)
     {
         try
         {
-            bool hasMore = _groups.Turn(mails, isOwnThread);
+            bool hasMore = _groups.Turn(mails, isActorThread);
             _wake!.WakeAt(_groups.NextTurnMs);
             return hasMore;
         }

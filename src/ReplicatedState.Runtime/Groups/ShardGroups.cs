@@ -22,7 +22,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         _groups.Count == 0 && _handOverUntilMs == long.MaxValue ? long.MaxValue : Math.Min(_nextTickMs, shard.Outbox.DueMs);
 
     /// <summary>Handles mail, and returns whether work is left.</summary>
-    public bool Turn(ReadOnlySpan<ShardMail> mails, bool isOwnThread)
+    public bool Turn(ReadOnlySpan<ShardMail> mails, bool isActorThread)
     {
         // The clock is read after the mail was drained: a lease has to count from a time at which the handled messages had arrived.
         ClockReading now = shard.Clock.Read();
@@ -31,7 +31,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         ReportStall(now);
         foreach (ref readonly ShardMail mail in mails)
             Handle(mail, now.MonotonicMs);
-        if (isOwnThread)
+        if (isActorThread)
             TickIfDue(now.MonotonicMs);
         foreach (GroupReplica group in _touched)
             group.Advance();
@@ -40,7 +40,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         bool hasEndedWait = false;
         foreach (GroupReplica group in _touched)
         {
-            if (isOwnThread || !group.Parts.Apply.HasMore)
+            if (isActorThread || !group.Parts.Apply.HasMore)
                 group.ApplyAndAnswer();
             group.Advance();
             group.EndTurn();

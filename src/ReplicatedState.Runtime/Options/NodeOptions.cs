@@ -60,6 +60,9 @@ public sealed record NodeOptions
     /// </summary>
     public int Shards { get; init; }
 
+    /// <summary><see cref="Shards"/>, with its default and its limit applied.</summary>
+    internal int ShardCount => Math.Min(ShardsMax, Shards > 0 ? Shards : Math.Max(1, Environment.ProcessorCount / 2));
+
     /// <summary>The most client calls that this node handles at once; further calls are refused as overloaded. Default: 16,384.</summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 

@@ -17,7 +17,7 @@ namespace ReplicatedState.Runtime.Persistence;
 /// Requests that arrive during a sync form the next batch. This is the group commit, and it needs no delay. A failed write or sync stops
 /// the node: what the disk holds is unknown then, so nothing else is sent and nothing is tried again (persistence rule P10).
 /// </remarks>
-internal sealed class StorageWorker : ISpinningActor
+internal sealed class StorageWorker : ISpinningActor, IHandoffActor
 {
     private const long Idle = long.MaxValue;
 
@@ -57,6 +57,12 @@ internal sealed class StorageWorker : ISpinningActor
 
     /// <inheritdoc/>
     public bool ExpectsWorkSoon => _admission.Calls > 0;
+
+    /// <summary>Several shards mean enough cores to read a socket during a sync.</summary>
+    public bool AllowsHandoff => _node.Options.ShardCount == 1;
+
+    /// <inheritdoc/>
+    public bool Blocks => true;
 
     /// <summary>Syncs so far.</summary>
     public long Syncs { get; private set; }
@@ -140,6 +146,7 @@ internal sealed class StorageWorker : ISpinningActor
     /// </summary>
     private int Execute(ReadOnlySpan<StorageMail> waiting)
     {
+        Handoff.Current?.Release(); // the shard mustn't learn of the last sync only after this one
         Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
         long syncAtUs = _writingSinceUs + _batchDelayMaxUs;
         bool mustSync = false;

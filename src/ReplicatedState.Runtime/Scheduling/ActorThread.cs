@@ -1,8 +1,11 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace ReplicatedState.Runtime.Scheduling;
 
 /// <summary>
 /// The thread of one actor. It runs turns while there is work, spins for a moment when the actor expects more, then parks.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "Other threads may wake a stopped actor, so its event is left to the finalizer.")]
 internal sealed class ActorThread : IWakeHandle
 {
     /// <summary>Longer than a hand-over between two running threads takes, and shorter than it takes to wake a parked one.</summary>
@@ -17,13 +20,16 @@ internal sealed class ActorThread : IWakeHandle
     /// <summary>With fewer cores, the thread that brings the work needs the one that would spin.</summary>
     private static readonly bool SpinningPays = Environment.ProcessorCount > 3;
 
-    private readonly object _gate = new();
+    /// <summary>Unlike with a monitor, the woken thread needn't wait for a lock that its waker still holds.</summary>
+    private readonly AutoResetEvent _alarm = new(false);
+
     private readonly IClock _clock;
     private readonly ISpinningActor? _spinning;
     private readonly Thread _thread;
     private int _signalled;
-    private int _parked;
+    private volatile State _state;
     private long _wakeAtMs = long.MaxValue;
+    private long _sleepsUntilMs = long.MaxValue;
     private long _wakeUps;
     private volatile bool _stopping;
 
@@ -32,7 +38,16 @@ internal sealed class ActorThread : IWakeHandle
         Actor = actor;
         _clock = clock;
         _spinning = actor as ISpinningActor;
-        _thread = new Thread(Run, StackBytes) { IsBackground = true, Name = actor.Name };
+        _thread = NewThread(actor.Name, Run);
+    }
+
+    private enum State
+    {
+        Running,
+        Parked,
+
+        /// <summary>The thread is parked, and stays so while another one runs the actor.</summary>
+        Borrowed,
     }
 
     public IActor Actor { get; }
@@ -40,46 +55,88 @@ internal sealed class ActorThread : IWakeHandle
     public long WakeUps => Interlocked.Read(ref _wakeUps);
 
     /// <summary>Whether the thread sleeps and nothing has woken it.</summary>
-    public bool IsAsleep => Volatile.Read(ref _parked) == 1 && Volatile.Read(ref _signalled) == 0;
+    public bool IsAsleep => _state == State.Parked && !IsSignalled;
+
+    private bool IsSignalled => Volatile.Read(ref _signalled) == 1;
+
+    /// <summary>Creates a thread on which any actor can run.</summary>
+    public static Thread NewThread(string name, ThreadStart run) => new(run, StackBytes) { IsBackground = true, Name = name };
 
     public void Start() => _thread.UnsafeStart();
 
     public void Wake()
     {
-        if (Interlocked.Exchange(ref _signalled, 1) == 0)
-            PulseIfParked();
+        if (Interlocked.Exchange(ref _signalled, 1) == 0 && _state == State.Parked && Handoff.Current?.TryTake(this) != true)
+            RouseIfParked();
     }
 
     public void WakeAt(long monotonicMs)
     {
-        long previousMs = Interlocked.Exchange(ref _wakeAtMs, monotonicMs);
-        if (Thread.CurrentThread != _thread && monotonicMs < previousMs)
-            PulseIfParked();
+        Interlocked.Exchange(ref _wakeAtMs, monotonicMs);
+        if (_state != State.Running && monotonicMs < Interlocked.Read(ref _sleepsUntilMs))
+            _alarm.Set();
     }
 
     /// <summary>Stops the thread, and returns when no turn is running. When called within a turn, that turn is the last one.</summary>
     public void Stop()
     {
         _stopping = true;
-        lock (_gate)
-            Monitor.Pulse(_gate);
+        _alarm.Set();
         if (Thread.CurrentThread != _thread)
             _thread.Join();
     }
 
+    /// <summary>Runs turns on the calling thread if the actor is still parked, and returns how many.</summary>
+    public int RunHere(int turnsMax, Handoff handoff)
+    {
+        if (Interlocked.CompareExchange(ref _state, State.Borrowed, State.Parked) != State.Parked)
+            return 0;
+        var actor = (IHandoffActor)Actor;
+        int turns = 0;
+        bool hasMore = IsSignalled;
+        while (hasMore && turns < turnsMax && !_stopping && actor.AllowsHandoff && !(actor.Blocks && handoff.IsPending))
+        {
+            turns++;
+            hasMore = Turn() || IsSignalled;
+        }
+
+        if (hasMore)
+            Volatile.Write(ref _signalled, 1);
+        Interlocked.Exchange(ref _state, State.Parked);
+        if (_stopping || (IsSignalled && !handoff.TryTake(this)))
+            _alarm.Set();
+        return turns;
+    }
+
+    /// <summary>Wakes the thread for a signal that a <see cref="Handoff"/> has taken over and doesn't serve.</summary>
+    public void RouseIfParked()
+    {
+        if (_state == State.Parked)
+            _alarm.Set();
+    }
+
     private void Run()
     {
+        // An actor that waits for the disk has nothing urgent to do, so its thread can serve the actors that it wakes.
+        Handoff? handoff = Actor is IHandoffActor { Blocks: true } ? Handoff.Begin() : null;
+
         // Wait for the first signal: before it, the actor may not have its wake handle yet.
         Park();
         while (!_stopping)
         {
-            Interlocked.Exchange(ref _signalled, 0);
-            if (_clock.MonotonicMs >= Interlocked.Read(ref _wakeAtMs))
-                Interlocked.Exchange(ref _wakeAtMs, long.MaxValue);
-            if (Actor.RunOnce() || SignalledWhileSpinning())
-                continue;
-            Park();
+            bool hasWorked = Turn();
+            handoff?.Run();
+            if (!hasWorked && !SignalledWhileSpinning())
+                Park();
         }
+    }
+
+    private bool Turn()
+    {
+        Interlocked.Exchange(ref _signalled, 0);
+        if (_clock.MonotonicMs >= Interlocked.Read(ref _wakeAtMs))
+            Interlocked.Exchange(ref _wakeAtMs, long.MaxValue);
+        return Actor.RunOnce();
     }
 
     private bool SignalledWhileSpinning()
@@ -89,7 +146,7 @@ internal sealed class ActorThread : IWakeHandle
         long until = _clock.MonotonicUs + SpinUsMax;
         do
         {
-            if (Volatile.Read(ref _signalled) == 1)
+            if (IsSignalled)
                 return true;
             Thread.SpinWait(8);
         }
@@ -99,37 +156,29 @@ internal sealed class ActorThread : IWakeHandle
 
     private void Park()
     {
-        lock (_gate)
+        // Each exchange here orders its write before the reads that follow. Wake, WakeAt and RunHere write and read in the opposite order,
+        // so at least one of two threads sees the other's write.
+        Interlocked.Exchange(ref _state, State.Parked);
+        while (true)
         {
-            // The exchange orders the write of _parked before the read of _signalled. Wake does the same two steps in the opposite order,
-            // so at least one of the threads sees the other's write.
-            Interlocked.Exchange(ref _parked, 1);
-            while (Volatile.Read(ref _signalled) == 0 && !_stopping)
+            long wakeAtMs = Interlocked.Read(ref _wakeAtMs);
+            long leftMs = wakeAtMs - _clock.MonotonicMs;
+            if (IsSignalled || _stopping || leftMs <= 0)
             {
-                long wakeAt = Interlocked.Read(ref _wakeAtMs);
-                if (wakeAt == long.MaxValue)
-                {
-                    Monitor.Wait(_gate);
-                    continue;
-                }
-
-                long left = wakeAt - _clock.MonotonicMs;
-                if (left <= 0)
+                // If the actor is borrowed, its borrower sees the signal.
+                Interlocked.Exchange(ref _sleepsUntilMs, long.MaxValue);
+                Interlocked.Exchange(ref _signalled, 1);
+                if (Interlocked.CompareExchange(ref _state, State.Running, State.Parked) == State.Parked)
                     break;
-                Monitor.Wait(_gate, (int)Math.Min(left, int.MaxValue));
+                _alarm.WaitOne();
+                continue;
             }
 
-            Interlocked.Exchange(ref _parked, 0);
+            Interlocked.Exchange(ref _sleepsUntilMs, wakeAtMs);
+            if (Interlocked.Read(ref _wakeAtMs) >= wakeAtMs)
+                _alarm.WaitOne(wakeAtMs == long.MaxValue ? Timeout.Infinite : (int)Math.Min(leftMs, int.MaxValue));
         }
 
         Interlocked.Increment(ref _wakeUps);
-    }
-
-    private void PulseIfParked()
-    {
-        if (Volatile.Read(ref _parked) == 0)
-            return;
-        lock (_gate)
-            Monitor.Pulse(_gate);
     }
 }

@@ -2,7 +2,7 @@ namespace ReplicatedState.Runtime.Scheduling;
 
 /// <summary>
 /// The production scheduler: one dedicated thread per actor, which is parked while the actor has nothing to do. There is no timer; a parked
-/// thread wakes itself.
+/// thread wakes itself. On a node with one shard, a thread that is about to wait may run the actor that it has woken.
 /// </summary>
 public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
 {

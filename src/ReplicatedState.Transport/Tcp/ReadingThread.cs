@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Transport.Tcp;
 
@@ -7,7 +8,8 @@ namespace ReplicatedState.Transport.Tcp;
 /// <remarks>
 /// A pending read of the runtime wakes its event thread, and then two threads of the pool, which spin afterwards. That costs more than the
 /// handling of a message, and heartbeats wait behind the application's work. On Unix the runtime watches a socket from its first pending
-/// operation on, so a connection can go from this thread to the pool, but not back.
+/// operation on, so a connection can go from this thread to the pool, but not back. Before the thread waits again, it runs the actors that
+/// the frames have woken.
 /// </remarks>
 internal sealed class ReadingThread(Socket socket, Action onEnd)
 {
@@ -19,12 +21,15 @@ internal sealed class ReadingThread(Socket socket, Action onEnd)
     /// <summary>Whether <see cref="End"/> was called.</summary>
     public bool IsEnded => _isEnded;
 
+    /// <summary>Whether the thread may also sync the entries that it has read. Never where heartbeats would wait for that.</summary>
+    public bool MayWaitForDisk { get; set; }
+
     /// <summary>Starts the thread. Returns false if the process may have no more threads.</summary>
     public bool TryStart()
     {
         try
         {
-            new Thread(Run) { IsBackground = true, Name = "tcp reader" }.UnsafeStart();
+            ActorThread.NewThread("tcp reader", Run).UnsafeStart();
             return true;
         }
         catch (OutOfMemoryException)
@@ -62,6 +67,7 @@ internal sealed class ReadingThread(Socket socket, Action onEnd)
 
     private void Run()
     {
+        Handoff handoff = Handoff.Begin();
         while (TakeRequest())
         {
             try
@@ -74,9 +80,25 @@ internal sealed class ReadingThread(Socket socket, Action onEnd)
             }
 
             _readable.Set();
+            handoff.MayBlock = MayWaitForDisk && handoff.IsPending && IsDrained();
+            handoff.Run();
+            handoff.MayBlock = false;
         }
 
         onEnd();
+    }
+
+    /// <summary>What has arrived already belongs to the same sync.</summary>
+    private bool IsDrained()
+    {
+        try
+        {
+            return socket.Available == 0;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return false;
+        }
     }
 
     private bool TakeRequest()

@@ -45,6 +45,9 @@ internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
     /// <summary>Leaves all further reads to the thread pool.</summary>
     public void ReadOnPool() => _thread?.End();
 
+    /// <summary>Marks the connection as one that carries entries and nothing urgent.</summary>
+    public void AllowWaitingForDisk() => _thread?.MayWaitForDisk = true;
+
     public override void Abort(ConnectionAbortedException abortReason)
     {
         ReadOnPool();

@@ -85,8 +85,11 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         Lane? lane = LaneNames.Find(path);
         if (lane is null && path != ClientProtocol.Call.Path)
             return new Status(StatusCode.Unimplemented, "The node knows no stream of that name.");
-        if (lane is not (Lane.Control or Lane.Bulk))
-            stream.Request.Features.Get<TcpPortConnection>()?.ReadOnPool();
+        TcpPortConnection? connection = stream.Request.Features.Get<TcpPortConnection>();
+        if (lane == Lane.Bulk)
+            connection?.AllowWaitingForDisk();
+        else if (lane != Lane.Control)
+            connection?.ReadOnPool();
         if (guard is not null && await guard.CheckAsync(stream.Request).ConfigureAwait(false) is { } refusal)
             return refusal;
         using IDisposable? revocation = guard?.Watch(stream.Request, stream.Dispose);

@@ -111,6 +111,25 @@ public sealed class HotPathTests(ITestOutputHelper output)
         TestCall Call() => kind == RequestKind.Query ? leader.Query(Tally.TotalOf("a")) : leader.Command(Tally.Add("a", 1));
     }
 
+    [Fact]
+    public void Reads_in_a_row_ask_one_follower_and_the_other_once_a_tick()
+    {
+        const int Reads = 1000;
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(501);
+        TestNode leader = cluster.Leader;
+        (long frames, ulong term) = (leader.Transport.Frames, leader.Group()!.Term);
+        for (int i = 0; i < Reads; i++)
+        {
+            TestCall read = leader.Query(Tally.TotalOf("a"));
+            cluster.RunUntil(() => read is { IsComplete: true, Status: ReplyStatus.Ok }, withinMs: 3);
+        }
+
+        output.WriteLine($"{leader.Transport.Frames - frames} frames for {Reads} reads");
+        Assert.InRange(leader.Transport.Frames - frames, Reads, 1.2 * Reads);
+        Assert.All(cluster.Nodes, node => Assert.Equal((term, leader.Name), (node.Group()!.Term, node.Group()!.LeaderName)));
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(1)]

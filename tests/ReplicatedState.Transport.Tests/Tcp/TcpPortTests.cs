@@ -6,6 +6,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tcp;
 using ReplicatedState.Transport.Tests.Hosts;
@@ -29,6 +30,25 @@ public sealed class TcpPortTests
         await Wait.UntilAsync(
             () => pair.Link.TrySend(lane, Frame.Of([7])) && threads.Any(thread => (thread.Name != "tcp reader") == isOnPool),
             "a frame arrives on the expected thread");
+    }
+
+    [Theory]
+    [InlineData(Lane.Control, false, "tcp reader")]
+    [InlineData(Lane.Bulk, false, "tcp reader")]
+    [InlineData(Lane.Bulk, true, "tcp reader")]
+    [InlineData(Lane.Control, true, "woken")]
+    public async Task A_reader_runs_the_actor_that_it_wakes_unless_heartbeats_would_wait_for_the_disk(Lane lane, bool blocks, string thread)
+    {
+        await using PeerPair pair = await PeerPair.ConnectAsync(isTcp: true);
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        var actor = new WokenActor(blocks);
+        IWakeHandle shard = scheduler.Add(new WokenActor(blocks: false, next: scheduler.Add(actor)));
+        pair.Receiver.OnFrame = _ => shard.Wake();
+
+        await Wait.UntilAsync(
+            () => pair.Link.TrySend(lane, Frame.Of([7])) && actor.Threads.Count(name => name == thread) >= 5, $"'{thread}' runs the actor");
+
+        Assert.True(thread == "tcp reader" || actor.Threads.All(name => name == thread));
     }
 
     [Fact]
@@ -138,6 +158,24 @@ public sealed class TcpPortTests
     }
 
     private static ValueTask<IConnectionListener> ListenAsync() => new TcpPort().BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
+
+    private sealed class WokenActor(bool blocks, IWakeHandle? next = null) : IHandoffActor
+    {
+        public ConcurrentQueue<string?> Threads { get; } = new();
+
+        public string Name => "woken";
+
+        public bool AllowsHandoff => true;
+
+        public bool Blocks => blocks;
+
+        public bool RunOnce()
+        {
+            Threads.Enqueue(Thread.CurrentThread.Name);
+            next?.Wake();
+            return false;
+        }
+    }
 
     private sealed record Pair(Socket Dialled, ConnectionContext Accepted) : IAsyncDisposable
     {
