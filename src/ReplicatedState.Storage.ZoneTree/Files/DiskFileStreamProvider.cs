@@ -12,7 +12,7 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
     private readonly string _root;
     private readonly string _journal;
     private readonly StoreFailure _failure;
-    private readonly byte[] _zeros;
+    private readonly int _zeroFillBytes;
     private readonly JournalSpare _spare;
     private readonly SegmentFiles _segments;
 
@@ -22,9 +22,9 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
         _root = root;
         _journal = Path.Combine(root, "seg", "shared");
         _failure = failure;
-        _zeros = new byte[options.ZeroFillBytes];
+        _zeroFillBytes = options.ZeroFillBytes;
         _segments = new SegmentFiles(disk);
-        _spare = new JournalSpare(disk, _journal, _zeros, options.BlockBytes);
+        _spare = new JournalSpare(disk, _journal, _zeroFillBytes, options.BlockBytes);
     }
 
     /// <summary>Prepares the next file of the journal. Returns false if it was ready.</summary>
@@ -70,7 +70,7 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
             IStorageFile file = Open(path, mode);
             try
             {
-                return isFile ? new JournalFileStream(file, _failure, _zeros, isSynced: HasSyncedSuccessor(path))
+                return isFile ? new JournalFileStream(file, _failure, _zeroFillBytes, isSynced: HasSyncedSuccessor(path))
                     : isTail ? new TailFileStream(file, _failure, ignoreRecords: HasSuccessor(path))
                     : new PlainFileStream(file, _failure, access != FileAccess.Read);
             }

@@ -24,19 +24,19 @@ internal sealed class JournalFileStream : DiskFileStream
     public const byte Marker = 0xE5;
     private readonly IStorageFile _file;
     private readonly StoreFailure _failure;
-    private readonly byte[] _zeros;
+    private readonly int _zeroFillBytes;
     private readonly bool _isSynced;
     private byte[] _gathered = new byte[64 * 1024];
     private int _gatheredCount;
     private long _dataEnd;
     private long _allocated;
 
-    public JournalFileStream(IStorageFile file, StoreFailure failure, byte[] zeros, bool isSynced)
+    public JournalFileStream(IStorageFile file, StoreFailure failure, int zeroFillBytes, bool isSynced)
         : base(file.Path)
     {
         _file = file;
         _failure = failure;
-        _zeros = zeros;
+        _zeroFillBytes = zeroFillBytes;
         _isSynced = isSynced;
         _allocated = file.Length;
         _dataEnd = FindDataEnd(file);
@@ -61,8 +61,7 @@ internal sealed class JournalFileStream : DiskFileStream
             // Write the marker before the torn bytes become zeros. Without it, data that ends with zeros would seem to be shorter.
             _file.Write(value, [Marker]);
             _file.SyncData();
-            for (long at = value + 1; at <= _dataEnd; at += _zeros.Length)
-                _file.Write(at, _zeros.AsSpan(0, (int)Math.Min(_zeros.Length, _dataEnd + 1 - at)));
+            _file.WriteZeros(value + 1, _dataEnd + 1);
             _dataEnd = value;
             _allocated = Math.Max(_allocated, _file.Length);
         }
@@ -130,8 +129,8 @@ internal sealed class JournalFileStream : DiskFileStream
         try
         {
             _failure.ThrowIfFailed();
-            for (long needed = _dataEnd + _gatheredCount + 1; _allocated < needed; _allocated += _zeros.Length)
-                _file.Write(_allocated, _zeros);
+            for (long needed = _dataEnd + _gatheredCount + 1; _allocated < needed; _allocated += _zeroFillBytes)
+                _file.WriteZeros(_allocated, _allocated + _zeroFillBytes);
             _file.Write(_dataEnd, _gathered.AsSpan(0, _gatheredCount + 1));
         }
         catch (StorageFailedException error)

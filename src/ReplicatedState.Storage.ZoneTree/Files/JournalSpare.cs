@@ -11,7 +11,7 @@ namespace ReplicatedState.Storage.ZoneTree;
 /// power failure damaged these bytes, that would look like damage to durable data. The bytes are those of ZoneTree 2.1.3, which a test
 /// compares: one byte for "framed blocks without compression", and the descriptor at the end of a tail.
 /// </remarks>
-internal sealed class JournalSpare(IDisk disk, string directory, byte[] zeros, int blockBytes)
+internal sealed class JournalSpare(IDisk disk, string directory, int zeroFillBytes, int blockBytes)
 {
     private const byte FramedBlocksWithoutCompression = 0x84;
     private const int SectorBytes = 512;
@@ -56,7 +56,7 @@ internal sealed class JournalSpare(IDisk disk, string directory, byte[] zeros, i
     {
         if (_fileReady)
             return;
-        byte[] content = (byte[])zeros.Clone();
+        byte[] content = new byte[zeroFillBytes];
         content[0] = FramedBlocksWithoutCompression;
         content[1] = JournalFileStream.Marker;
         Write(_file, content);

@@ -6,7 +6,6 @@ namespace ReplicatedState.Runtime.Storage;
 /// <remarks>Not safe for concurrent use: the store's lock is held around everything except <see cref="SyncData"/>.</remarks>
 internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStoreOptions options)
 {
-    private static readonly byte[] Zeros = new byte[256 * 1024];
     private byte[] _gathered = new byte[4096];
     private int _gatheredBytes;
     private long _filledTo;
@@ -128,7 +127,6 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     private void FillFrom(long offset)
     {
         _filledTo = Math.Max(offset, Math.Min(options.SegmentBytes, offset + options.ZeroFillBytes));
-        for (long at = offset; at < _filledTo; at += Zeros.Length)
-            Active.File.Write(at, Zeros.AsSpan(0, (int)Math.Min(Zeros.Length, _filledTo - at)));
+        Active.File.WriteZeros(offset, _filledTo);
     }
 }
