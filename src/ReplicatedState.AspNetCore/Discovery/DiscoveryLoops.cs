@@ -40,11 +40,11 @@ internal sealed partial class DiscoveryLoops(
 
     public async Task KeepListingAsync(CancellationToken stop)
     {
-        ResiliencePipeline retries = Retries(failure => book.Fail($"{Failed("look-up", failure)} (looking up {provider})"), stop);
+        ResiliencePipeline retries = Retries(failure => book.Fail($"{Failed("look-up", failure)} (looking up {Source})"), stop);
         for (bool isFirst = true; ; isFirst = false)
         {
             if (book.Replace(await retries.ExecuteAsync(FindAsync, stop).ConfigureAwait(false)) || isFirst)
-                LogListed(options.Type, book.Listed, provider);
+                LogListed(options.Type, book.Listed, Source);
             Succeeded("look-up");
             using var due = new CancellationTokenSource(options.RefreshInterval, time);
             using CancellationTokenRegistration stopping = stop.Register(due.Cancel);
@@ -92,7 +92,7 @@ internal sealed partial class DiscoveryLoops(
     {
         lock (_failures)
         {
-            book.Remark = $" in {provider}"
+            book.Remark = $" in {Source}"
                 + (_failures.TryGetValue(Entries, out string? invalid) ? $"; it ignored what is no host:port: {invalid}" : "")
                 + (_failures.TryGetValue(Registration, out string? reason) ? $"; this node's registration fails: {reason}" : "");
         }
@@ -167,8 +167,11 @@ internal sealed partial class DiscoveryLoops(
         Remark();
     }
 
+    /// <summary>The text that the compiler makes for a record lists its members, and one may be a secret.</summary>
+    private string Source => provider.ToString()?.Split(" { ")[0] ?? provider.GetType().Name;
+
     [LoggerMessage(300, LogLevel.Information, "Discovery ({Provider}) lists [{Addresses}] in {Source}.")]
-    private partial void LogListed(string provider, IReadOnlyList<string> addresses, INodeDiscovery source);
+    private partial void LogListed(string provider, IReadOnlyList<string> addresses, string source);
 
     [LoggerMessage(
         301,

@@ -54,6 +54,22 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("The discovery provider Mistyped isn't used, because discovery.type is 'static'");
     }
 
+    [SkippableFact]
+    public async Task A_provider_that_is_a_record_is_named_without_its_members()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        trio.Nodes[0].Discovery = new Registry("secret");
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync("lists [] in Registry.");
+        await trio.LogsAsync("discovery found no address in Registry; waiting");
+    }
+
+    private sealed record Registry(string Token) : INodeDiscovery
+    {
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+    }
+
     private sealed class Mistyped : INodeDiscovery
     {
         public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) =>
