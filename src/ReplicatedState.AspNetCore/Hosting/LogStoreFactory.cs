@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Storage.ZoneTree;
 
@@ -15,15 +16,14 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFa
         MergeOnOpen = storage.CompactOnStart,
     };
 
+    /// <summary>The journal keeps no entries in memory, so its log may grow longer, and snapshots take less of the time.</summary>
+    public static long SnapshotLogBytesOf(StorageSection storage) =>
+        TypeOf(storage) == "journal" ? 64L * 1024 * 1024 : new RaftOptions().SnapshotLogBytes;
+
     public ILogStore Open(DataDirectory directory)
     {
         StorageSection storage = configuration.Options.Storage;
-        string type = storage.Type switch
-        {
-            "badger" or "boltdb" or "pebble" => "zonetree",
-            "file" => "journal",
-            _ => storage.Type,
-        };
+        string type = TypeOf(storage);
         LogStoreType.Require(directory, type);
         if (type == "zonetree" && LogStoreType.Of(directory) is null)
             SharedMapping.Require(directory.Disk, directory.Path);
@@ -38,4 +38,11 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFa
                 directory.Disk, directory.LogPath, ZoneTreeOptionsOf(storage), loggers.CreateLogger<ZoneTreeLogStore>()),
         };
     }
+
+    private static string TypeOf(StorageSection storage) => storage.Type switch
+    {
+        "badger" or "boltdb" or "pebble" => "zonetree",
+        "file" => "journal",
+        _ => storage.Type,
+    };
 }

@@ -62,6 +62,7 @@ internal static class NodeFactory
                 ElectionTimeoutMaxMs = (int)LeaseRules.ElectionTimeoutMaxOf(options).TotalMilliseconds,
                 SnapshotIntervalMs = (long)options.Raft.SnapshotInterval.TotalMilliseconds,
                 SnapshotThreshold = options.Raft.SnapshotThreshold,
+                SnapshotLogBytes = LogStoreFactory.SnapshotLogBytesOf(options.Storage),
                 TrailingLogs = options.Raft.TrailingLogs,
                 LogCacheSize = options.Raft.LogCacheSize,
                 LogCacheBytes = MemoryLimit.OfThisProcess.Fit(new RaftOptions().LogCacheBytes),

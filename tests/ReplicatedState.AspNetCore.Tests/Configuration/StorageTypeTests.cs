@@ -17,6 +17,17 @@ public sealed class StorageTypeTests : IDisposable
         Assert.Equal(store, Open(alias));
     }
 
+    [Theory]
+    [InlineData("zonetree", 16)]
+    [InlineData("journal", 64)]
+    [InlineData("File", 64)]
+    public void The_log_grows_longer_between_snapshots_where_it_takes_no_memory(string type, long mebibytes)
+    {
+        using var parts = new ConfiguredParts(("storage.type", type));
+
+        Assert.Equal(mebibytes << 20, parts.Node.Raft.SnapshotLogBytes);
+    }
+
     [Fact]
     public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
         "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);
