@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>Pools call objects whose first attempt succeeded. Safe for concurrent use.</summary>
@@ -7,23 +5,27 @@ internal sealed class CallPool<TCall>(Func<TCall> make)
     where TCall : RetriedCall
 {
     private const int KeptMax = 1024;
-    private readonly ConcurrentQueue<TCall> _kept = new();
-    private int _count;
+    private readonly Lock _gate = new();
+    private readonly Stack<TCall> _kept = new();
 
     public TCall Rent()
     {
-        if (!_kept.TryDequeue(out TCall? call))
-            return make();
-        Interlocked.Decrement(ref _count);
-        return call;
+        lock (_gate)
+        {
+            if (_kept.TryPop(out TCall? call))
+                return call;
+        }
+
+        return make();
     }
 
     /// <summary>Returns a call whose first attempt succeeded.</summary>
     public void Return(TCall call)
     {
-        if (Volatile.Read(ref _count) >= KeptMax)
-            return;
-        Interlocked.Increment(ref _count);
-        _kept.Enqueue(call);
+        lock (_gate)
+        {
+            if (_kept.Count < KeptMax)
+                _kept.Push(call);
+        }
     }
 }
