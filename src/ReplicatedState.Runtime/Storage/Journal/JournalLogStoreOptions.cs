@@ -11,7 +11,7 @@ public sealed record JournalLogStoreOptions
 
     /// <summary>
     /// How far ahead a segment is filled with zeros, so that a sync finds the file's size unchanged and needn't commit the file system's
-    /// own journal.
+    /// own journal. None are written while syncs cover a quarter of <see cref="GatheredBytesMax"/> or more.
     /// </summary>
     public int ZeroFillBytes { get; init; } = 4 * 1024 * 1024;
 

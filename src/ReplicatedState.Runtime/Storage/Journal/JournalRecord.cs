@@ -40,7 +40,7 @@ internal readonly record struct JournalRecord(
     public uint Write(Span<byte> into, ReadOnlySpan<byte> payload, ulong segment, long offset, uint batch)
     {
         Span<byte> record = into[..SizeBytes];
-        record[HeaderBytes..].Clear();
+        record[(HeaderBytes + payload.Length)..].Clear();
         BinaryPrimitives.WriteUInt32LittleEndian(record[4..], (uint)PayloadBytes);
         record[8] = Version;
         record[9] = (byte)Type;

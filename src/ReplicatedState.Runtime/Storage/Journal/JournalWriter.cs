@@ -9,6 +9,8 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     private byte[] _gathered = new byte[4096];
     private int _gatheredBytes;
     private long _filledTo;
+    private long _unsyncedBytes;
+    private long _lastSyncedBytes;
     private ulong _newestSynced;
     private uint _batch;
     private bool _isBatchOpen;
@@ -21,6 +23,9 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
 
     /// <summary>Whether the next batch belongs in a new segment.</summary>
     public bool IsSegmentDue => !_isBatchOpen && Active.End >= options.SegmentBytes;
+
+    /// <summary>Zeros double the bytes that are written. That costs a large batch more than a change of the file's size does.</summary>
+    private bool AreBatchesLarge => Math.Max(_unsyncedBytes, _lastSyncedBytes) >= options.GatheredBytesMax / 4;
 
     /// <summary>Creates the next segment's file; its name is durable when this returns.</summary>
     public JournalSegment Create(ulong number)
@@ -61,6 +66,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     public EntryPlace Append(in JournalRecord record, ReadOnlySpan<byte> payload)
     {
         HasUnsynced = true;
+        _unsyncedBytes += record.SizeBytes;
         return Gather(record, payload);
     }
 
@@ -72,16 +78,19 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         long end = Active.End;
         Active.File.Write(end - _gatheredBytes, _gathered.AsSpan(0, _gatheredBytes));
         _gatheredBytes = 0;
-        if (end > _filledTo)
-            FillFrom(end);
+        if (end <= _filledTo)
+            return;
+        _filledTo = end;
+        if (!AreBatchesLarge)
+            Fill();
     }
 
     /// <summary>Writes more zeros when few are left, so that this needn't happen within a sync; false if it wasn't due.</summary>
     public bool FillAhead()
     {
-        if (_filledTo >= options.SegmentBytes || _filledTo - Active.End >= options.ZeroFillBytes / 2)
+        if (AreBatchesLarge || _filledTo >= options.SegmentBytes || _filledTo - Active.End >= options.ZeroFillBytes / 2)
             return false;
-        FillFrom(_filledTo);
+        Fill();
         return true;
     }
 
@@ -97,6 +106,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     public void OnSynced()
     {
         HasUnsynced = false;
+        (_lastSyncedBytes, _unsyncedBytes) = (_unsyncedBytes, 0);
         _isBatchOpen = false;
     }
 
@@ -124,8 +134,9 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         return new EntryPlace(Active, offset, size, _batch, record.Term);
     }
 
-    private void FillFrom(long offset)
+    private void Fill()
     {
+        long offset = _filledTo;
         _filledTo = Math.Max(offset, Math.Min(options.SegmentBytes, offset + options.ZeroFillBytes));
         Active.File.WriteZeros(offset, _filledTo);
     }
