@@ -6,9 +6,8 @@ namespace ReplicatedState;
 public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
 {
     private const int InitialSize = 512;
-    private const int KeptSizeMax = 64 * 1024;
     private const int PooledMax = 1024;
-    private byte[] _bytes = new byte[InitialSize];
+    private GrowingBytes _bytes = new(InitialSize);
     private int _written;
     private bool _rented;
 
@@ -17,13 +16,12 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
     }
 
     /// <summary>The bytes written so far.</summary>
-    public ReadOnlyMemory<byte> Written => new(_bytes, 0, _written);
+    public ReadOnlyMemory<byte> Written => new(_bytes.Array, 0, _written);
 
     /// <summary>Takes an empty buffer from the pool.</summary>
     public static RequestBuffer Rent()
     {
         RequestBuffer buffer = ObjectPool<RequestBuffer>.Take() ?? new RequestBuffer();
-        buffer._written = 0;
         buffer._rented = true;
         return buffer;
     }
@@ -32,7 +30,7 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
     public void Advance(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, _bytes.Length - _written);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, _bytes.Array.Length - _written);
         _written += count;
     }
 
@@ -40,14 +38,14 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         EnsureRoom(sizeHint);
-        return _bytes.AsMemory(_written);
+        return _bytes.Array.AsMemory(_written);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
         EnsureRoom(sizeHint);
-        return _bytes.AsSpan(_written);
+        return _bytes.Array.AsSpan(_written);
     }
 
     /// <summary>Returns the buffer to the pool. A second call does nothing.</summary>
@@ -56,15 +54,10 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
         if (!_rented)
             return;
         _rented = false;
-        if (_bytes.Length > KeptSizeMax)
-            return;
+        _written = 0;
+        _bytes.Shrink();
         ObjectPool<RequestBuffer>.Return(this, PooledMax);
     }
 
-    private void EnsureRoom(int sizeHint)
-    {
-        int needed = checked(_written + Math.Max(sizeHint, 1));
-        if (needed > _bytes.Length)
-            Array.Resize(ref _bytes, (int)Math.Max((uint)needed, Math.Min((uint)_bytes.Length * 2, (uint)Array.MaxLength)));
-    }
+    private void EnsureRoom(int sizeHint) => _bytes.Ensure(checked(_written + Math.Max(sizeHint, 1)), _written);
 }

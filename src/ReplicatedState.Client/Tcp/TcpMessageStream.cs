@@ -138,8 +138,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         try
         {
             Volatile.Write(ref _hasWritten, true);
-            TcpProtocol.Write(output, kind, body);
-            if ((await output.FlushAsync(cancellation).ConfigureAwait(false)).IsCompleted)
+            if ((await SendAsync(kind, body, cancellation).ConfigureAwait(false)).IsCompleted)
                 throw Closed();
         }
         catch
@@ -151,6 +150,19 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         {
             _writing.Release();
         }
+    }
+
+    /// <summary>A pipe over a stream passes the memory of <see cref="PipeWriter.WriteAsync"/> on without a copy.</summary>
+    private ValueTask<FlushResult> SendAsync(TcpFrameKind kind, IOutgoingMessage? body, CancellationToken cancellation)
+    {
+        if (body?.WithRoomBefore(TcpProtocol.HeaderSize) is { IsEmpty: false } frame)
+        {
+            TcpProtocol.Seal(frame.Span, kind);
+            return output.WriteAsync(frame, cancellation);
+        }
+
+        TcpProtocol.Write(output, kind, body);
+        return output.FlushAsync(cancellation);
     }
 
     /// <summary>Sends a ping or a pong, unless a write is under way: its bytes show as well that this end is alive.</summary>

@@ -43,11 +43,17 @@ internal static class TcpProtocol
     {
         int length = body?.Length ?? 0;
         Span<byte> frame = output.GetSpan(HeaderSize + length)[..(HeaderSize + length)];
-        BinaryPrimitives.WriteInt32LittleEndian(frame, length);
-        frame[KindOffset] = (byte)kind;
         body?.WriteTo(frame[HeaderSize..]);
-        BinaryPrimitives.WriteUInt32LittleEndian(frame[ChecksumOffset..], ~Castagnoli.Continue(uint.MaxValue, frame[KindOffset..]));
+        Seal(frame, kind);
         output.Advance(frame.Length);
+    }
+
+    /// <summary>Fills in the header of a frame whose body is in place.</summary>
+    public static void Seal(Span<byte> frame, TcpFrameKind kind)
+    {
+        BinaryPrimitives.WriteInt32LittleEndian(frame, frame.Length - HeaderSize);
+        frame[KindOffset] = (byte)kind;
+        BinaryPrimitives.WriteUInt32LittleEndian(frame[ChecksumOffset..], ~Castagnoli.Continue(uint.MaxValue, frame[KindOffset..]));
     }
 
     /// <summary>Reads the first frame. Returns false if it hasn't arrived completely.</summary>

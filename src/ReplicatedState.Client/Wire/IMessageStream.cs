@@ -49,6 +49,9 @@ internal interface IOutgoingMessage
 
     /// <summary>Writes exactly <see cref="Length"/> bytes.</summary>
     void WriteTo(Span<byte> into);
+
+    /// <summary>The encoded message in its own memory, behind up to 10 bytes for the transport; empty if it has to be copied.</summary>
+    Memory<byte> WithRoomBefore(int room) => default;
 }
 
 /// <summary>Reads messages in the transport's buffer, without a copy.</summary>

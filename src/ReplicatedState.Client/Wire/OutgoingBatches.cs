@@ -8,7 +8,7 @@ namespace ReplicatedState.Client.Wire;
 /// </remarks>
 internal sealed class OutgoingBatches(int messageSizeTarget)
 {
-    private const int FirstCapacity = 4096;
+    private const int FirstCapacity = 4096 - WireMessage.Headroom;
     private readonly Queue<WireMessage> _full = new();
     private WireMessage? _open;
 
@@ -53,5 +53,5 @@ internal sealed class OutgoingBatches(int messageSizeTarget)
     }
 
     private void Grow(int size) =>
-        _open!.Grow(Math.Max(_open.Length + size, Math.Min(_open.Length * 4, messageSizeTarget)));
+        _open!.Grow(Math.Max(_open.Length + size, Math.Min(_open.Length * 4, messageSizeTarget - WireMessage.Headroom)));
 }

@@ -5,6 +5,9 @@ namespace ReplicatedState.Client.Wire;
 /// <summary>The bytes of one message in pooled memory, to be sent or just received. Its owner disposes it.</summary>
 internal sealed class WireMessage : IOutgoingMessage, IDisposable
 {
+    /// <summary>Free bytes before the message, so that a transport can add its own header without a copy.</summary>
+    public const int Headroom = 16;
+
     private const int PooledMax = 1024;
     private byte[] _bytes = [];
     private int _length;
@@ -14,10 +17,10 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     }
 
     /// <summary>The bytes written so far.</summary>
-    public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length);
+    public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(Headroom, _length);
 
     /// <summary>The bytes written so far.</summary>
-    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, _length);
+    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(Headroom, _length);
 
     /// <summary>The number of bytes written so far.</summary>
     public int Length => _length;
@@ -26,13 +29,13 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     public int Items { get; private set; }
 
     /// <summary>The number of bytes that still fit.</summary>
-    public int Room => _bytes.Length - _length;
+    public int Room => _bytes.Length - Headroom - _length;
 
     /// <summary>Rents an empty message with a capacity of at least that many bytes.</summary>
     public static WireMessage Rent(int capacity)
     {
         WireMessage message = ObjectPool<WireMessage>.Take() ?? new WireMessage();
-        message._bytes = ArrayPool<byte>.Shared.Rent(capacity);
+        message._bytes = ArrayPool<byte>.Shared.Rent(Headroom + capacity);
         message._length = 0;
         message.Items = 0;
         return message;
@@ -41,7 +44,7 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     /// <summary>Appends an item of that many bytes and returns its span, which the caller fills.</summary>
     public Span<byte> Append(int count)
     {
-        Span<byte> next = _bytes.AsSpan(_length, count);
+        Span<byte> next = _bytes.AsSpan(Headroom + _length, count);
         _length += count;
         Items++;
         return next;
@@ -58,11 +61,14 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     /// <inheritdoc/>
     public void WriteTo(Span<byte> into) => Bytes.CopyTo(into);
 
+    /// <inheritdoc/>
+    public Memory<byte> WithRoomBefore(int room) => _bytes.AsMemory(Headroom - room, room + _length);
+
     /// <summary>Moves the bytes to a larger buffer.</summary>
     public void Grow(int capacity)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(capacity);
-        Bytes.CopyTo(larger);
+        byte[] larger = ArrayPool<byte>.Shared.Rent(Headroom + capacity);
+        Bytes.CopyTo(larger.AsSpan(Headroom));
         ArrayPool<byte>.Shared.Return(_bytes);
         _bytes = larger;
     }

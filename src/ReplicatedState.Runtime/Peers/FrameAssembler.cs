@@ -61,6 +61,8 @@ internal sealed class FrameAssembler(PeerRegistry peers, Func<FrameHeader> heade
         if (frame is not null && frame.Length + size > frameBytesMax)
             Send(peer, lane, ref frame);
         frame ??= FrameHeader.RentFrame();
+        if (lane == Lane.Bulk)
+            frame.GetSpan(size); // grows it once, instead of copying it at each doubling
         MessageCodec.Write(frame, message);
         if (frame.Length >= FrameBytesAimed)
             Send(peer, lane, ref frame);

@@ -5,9 +5,11 @@ namespace ReplicatedState.Runtime.Transport;
 /// <summary>A pooled frame that is being written and sent. Its owner disposes it or passes the ownership on.</summary>
 public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
 {
-    private const int KeptSizeMax = 512 * 1024;
+    /// <summary>Free bytes before the frame, so that a transport can add its own header without a copy.</summary>
+    private const int Headroom = 16;
+
     private const int PooledMax = 256;
-    private byte[] _bytes = new byte[4096];
+    private GrowingBytes _bytes = new(4096);
     private int _rented;
 
     private FrameBuffer()
@@ -18,10 +20,12 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     public int Length { get; private set; }
 
     /// <summary>The bytes written so far.</summary>
-    public ReadOnlyMemory<byte> Written => new(_bytes, 0, Length);
+    public ReadOnlyMemory<byte> Written => new(_bytes.Array, Headroom, Length);
 
     /// <summary>The bytes written so far, for changes in place (lengths, checksums).</summary>
-    public Span<byte> WrittenSpan => new(_bytes, 0, Length);
+    public Span<byte> WrittenSpan => new(_bytes.Array, Headroom, Length);
+
+    private int End => Headroom + Length;
 
     /// <summary>Takes an empty frame from the pool.</summary>
     public static FrameBuffer Rent()
@@ -36,7 +40,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     public void Advance(int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, _bytes.Length - Length);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, _bytes.Array.Length - End);
         Length += count;
     }
 
@@ -44,14 +48,14 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
         EnsureRoom(sizeHint);
-        return _bytes.AsMemory(Length);
+        return _bytes.Array.AsMemory(End);
     }
 
     /// <inheritdoc/>
     public Span<byte> GetSpan(int sizeHint = 0)
     {
         EnsureRoom(sizeHint);
-        return _bytes.AsSpan(Length);
+        return _bytes.Array.AsSpan(End);
     }
 
     /// <summary>Returns the frame to the pool. A second call does nothing.</summary>
@@ -59,15 +63,12 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
     {
         if (Interlocked.Exchange(ref _rented, 0) == 0)
             return;
-        if (_bytes.Length > KeptSizeMax)
-            return;
+        _bytes.Shrink();
         ObjectPool<FrameBuffer>.Return(this, PooledMax);
     }
 
-    private void EnsureRoom(int sizeHint)
-    {
-        int needed = Length + Math.Max(sizeHint, 1);
-        if (needed > _bytes.Length)
-            Array.Resize(ref _bytes, (int)Math.Max((uint)needed, Math.Min((uint)_bytes.Length * 2, (uint)Array.MaxLength)));
-    }
+    /// <summary>The bytes written so far, behind up to 16 free ones.</summary>
+    internal Memory<byte> WithRoomBefore(int room) => new(_bytes.Array, Headroom - room, room + Length);
+
+    private void EnsureRoom(int sizeHint) => _bytes.Ensure(checked(End + Math.Max(sizeHint, 1)), End);
 }

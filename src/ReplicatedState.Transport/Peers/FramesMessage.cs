@@ -5,7 +5,7 @@ namespace ReplicatedState.Transport.Peers;
 
 /// <summary>
 /// An outgoing <c>Frames</c> message of <c>peer.proto</c>. It contains the frames that were waiting. They are written to the transport's
-/// buffer without another copy, or compressed.
+/// buffer, or compressed. TCP sends a single frame from where it is.
 /// </summary>
 internal sealed class FramesMessage : IOutgoingMessage
 {
@@ -88,6 +88,16 @@ internal sealed class FramesMessage : IOutgoingMessage
         _deflated = default;
         _part = default;
         Size = 0;
+    }
+
+    /// <inheritdoc/>
+    public Memory<byte> WithRoomBefore(int room)
+    {
+        if (_frames is not [var frame] || _part.Length > 0 || !_deflated.IsEmpty || FrameSizeMax > 0)
+            return default;
+        Memory<byte> message = frame.WithRoomBefore(room + Size - frame.Length);
+        new ProtoWriter(message.Span[room..]).Frame(DataField, frame.Length);
+        return message;
     }
 
     /// <inheritdoc/>

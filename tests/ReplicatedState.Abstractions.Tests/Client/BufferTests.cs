@@ -2,11 +2,13 @@ namespace ReplicatedState.Abstractions.Tests.Client;
 
 public sealed class BufferTests
 {
-    [Fact]
-    public void A_request_buffer_grows_and_keeps_its_content()
+    [Theory]
+    [InlineData(10_000)]
+    [InlineData(20_000_000)]
+    public void A_request_buffer_grows_and_keeps_its_content(int bytes)
     {
         using RequestBuffer request = RequestBuffer.Rent();
-        byte[] expected = new byte[10_000];
+        byte[] expected = new byte[bytes];
         new Random(1).NextBytes(expected);
         for (int at = 0; at < expected.Length; at += 100)
         {
@@ -14,7 +16,22 @@ public sealed class BufferTests
             request.Advance(100);
         }
 
-        Assert.Equal(expected, request.Written.ToArray());
+        Assert.True(request.Written.Span.SequenceEqual(expected));
+    }
+
+    [Fact]
+    public void Large_requests_leave_no_garbage()
+    {
+        const int Bytes = 1024 * 1024;
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (int i = 0; i < 100; i++)
+        {
+            using RequestBuffer request = RequestBuffer.Rent();
+            request.GetSpan(Bytes).Clear();
+            request.Advance(Bytes);
+        }
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10 * Bytes);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Security.Cryptography;
 
 namespace ReplicatedState.Benchmarks.Comparison;
@@ -8,9 +9,12 @@ internal sealed record Load(double PerSecond, double ServerUs, double GeneratorU
 {
     private const int ClientsPerConnection = 64;
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.4);
-    private static readonly byte[] Value = RandomNumberGenerator.GetBytes(256);
+    private static readonly byte[] Value = RandomNumberGenerator.GetBytes(
+        int.Parse(Environment.GetEnvironmentVariable("BYTES") ?? "256", CultureInfo.InvariantCulture));
 
-    public static string[] Keys { get; } = [.. Enumerable.Range(0, 10_000).Select(i => $"key-{i:D12}")];
+    /// <summary>Larger values have fewer keys, so that the state keeps its size.</summary>
+    public static string[] Keys { get; } =
+        [.. Enumerable.Range(0, Math.Clamp(10_000 * 256 / Value.Length, 1, 10_000)).Select(i => $"key-{i:D12}")];
 
     public static async Task<Load> MeasureAsync(Cluster cluster, Step step, TimeSpan duration)
     {

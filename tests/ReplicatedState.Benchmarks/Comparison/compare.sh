@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
-# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [TMPDIR=/var/tmp] compare.sh [rounds]
-# ROWS and STEPS choose rows by their beginning and their clients, SECS is the length of one measurement, and TMPDIR is on the measured disk.
+# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
+# ROWS and STEPS choose rows by their beginning and their clients, SECS is the length of one measurement, BYTES the size of a value,
+# and TMPDIR is on the measured disk.
 # The systems grpc and tcp are this project; so are journal (tcp with that store) and native (journal, compiled ahead of time).
 set -euo pipefail
 cd "$(dirname "$0")/.."
