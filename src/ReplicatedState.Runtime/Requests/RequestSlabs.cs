@@ -1,6 +1,5 @@
-using System.Collections.Concurrent;
-using System.Numerics;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Requests;
 
@@ -10,13 +9,7 @@ namespace ReplicatedState.Runtime.Requests;
 /// </summary>
 public sealed class RequestSlabs : IPayloadPool
 {
-    private const int SmallestBits = 9;
-    private const int LargestBits = 20;
-    private const int PooledBytesMaxPerSize = 8 * 1024 * 1024;
-
-
-    private readonly ConcurrentQueue<PayloadSlab>[] _bySize = [.. Enumerable.Range(SmallestBits, LargestBits - SmallestBits + 1)
-        .Select(_ => new ConcurrentQueue<PayloadSlab>())];
+    private readonly SlabPool _slabs = new(keptBytesMax: 16 * 1024 * 1024);
 
     private RequestSlabs()
     {
@@ -26,23 +19,8 @@ public sealed class RequestSlabs : IPayloadPool
     public static RequestSlabs Shared { get; } = new();
 
     /// <summary>A slab with one reference and at least this many bytes.</summary>
-    public PayloadSlab Rent(int size)
-    {
-        int bits = Math.Max(SmallestBits, BitOperations.Log2((uint)Math.Max(size, 1) - 1) + 1);
-        if (bits > LargestBits)
-            return new PayloadSlab(new byte[size]);
-        if (!_bySize[bits - SmallestBits].TryDequeue(out PayloadSlab? slab))
-            return new PayloadSlab(new byte[1 << bits], this);
-        slab.Reuse();
-        return slab;
-    }
+    public PayloadSlab Rent(int size) => _slabs.Rent(size);
 
     /// <inheritdoc/>
-    public void Return(PayloadSlab slab)
-    {
-        int bits = BitOperations.Log2((uint)slab.Bytes.Length);
-        ConcurrentQueue<PayloadSlab> queue = _bySize[bits - SmallestBits];
-        if (queue.Count < PooledBytesMaxPerSize >> bits)
-            queue.Enqueue(slab);
-    }
+    public void Return(PayloadSlab slab) => _slabs.Return(slab);
 }

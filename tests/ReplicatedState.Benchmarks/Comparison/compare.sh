@@ -6,7 +6,7 @@
 # The systems grpc and tcp are this project; so are journal (tcp with that store) and native (journal, compiled ahead of time).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp native dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp journal native dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
