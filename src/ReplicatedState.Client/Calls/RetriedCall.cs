@@ -12,7 +12,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 {
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private (string Node, string? Reason) _lastFailure;
-    private (string? Address, string? Reason) _unreachedLeader;
+    private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
     private ConsensusException? _lastRefusal;
     private int _halted;
     private int _overloaded;
@@ -124,7 +124,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
             _lastFailure = (endpoint.Address, reply.Message);
             if (_lastRefusal is NotLeaderException redirect
                 && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
-                _unreachedLeader = (redirect.LeaderAddress, reply.Message);
+                _unreachedLeader = (redirect.LeaderAddress, reply.Message, reply.Delivery == Delivery.Lost);
             Preferred.Leave(endpoint);
             return RetryUnreached(nodes);
         }
@@ -184,15 +184,18 @@ internal abstract class RetriedCall(CallEnvironment environment)
         }
     }
 
-    /// <summary>A follower's redirect doesn't say why the call failed: the client can't reach the address that it names.</summary>
-    private ConsensusException? WithCause(ConsensusException? refusal) =>
-        refusal is NotLeaderException { LeaderAddress: { } address } redirect && address == _unreachedLeader.Address
-            ? new NotLeaderException(
-                $"{redirect.Message} This client can't reach it at {address}: {_unreachedLeader.Reason?.TrimEnd('.')}. "
-                    + "If clients need other addresses than the nodes, set advertise_client on the nodes.",
-                redirect.LeaderName,
-                address)
-            : refusal;
+    /// <summary>A follower's redirect doesn't say why the call failed at the address that it names.</summary>
+    private ConsensusException? WithCause(ConsensusException? refusal)
+    {
+        if (refusal is not NotLeaderException { LeaderAddress: { } address } redirect || address != _unreachedLeader.Address)
+            return refusal;
+        string? reason = _unreachedLeader.Reason?.TrimEnd('.');
+        string cause = _unreachedLeader.WasSent
+            ? $"The call was sent to {address}, and got no answer: {reason}."
+            : $"This client can't reach it at {address}: {reason}. "
+                + "If clients need other addresses than the nodes, set advertise_client on the nodes.";
+        return new NotLeaderException($"{redirect.Message} {cause}", redirect.LeaderName, address);
+    }
 
     private void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {

@@ -13,6 +13,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     private readonly SemaphoreSlim _writing = new(1);
     private ITimer? _keepAlive;
     private Status? _end;
+    private long _checkedAt;
     private int _silentChecks;
     private bool _hasWritten;
     private volatile bool _isReading;
@@ -141,6 +142,10 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
             if ((await SendAsync(kind, body, cancellation).ConfigureAwait(false)).IsCompleted)
                 throw Closed();
         }
+        catch (Exception) when (_hasTimedOut)
+        {
+            throw Closed();
+        }
         catch
         {
             Abort(); // a part of the frame may have left, and no other can follow that
@@ -186,6 +191,11 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     private void Check()
     {
         (TimeSpan interval, TimeSpan timeout) = settings.KeepAlive!.Value;
+
+        // A starved thread pool collects the timer's callbacks and runs them in a row. They count as one.
+        long now = settings.Time.GetTimestamp();
+        if (settings.Time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < interval / 2)
+            return;
         int silentIntervals = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
         if (interval * (silentIntervals - 1) >= timeout)
         {

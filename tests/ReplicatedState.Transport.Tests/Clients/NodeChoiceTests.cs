@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
@@ -106,6 +107,24 @@ public abstract class NodeChoiceTests(bool isTcp)
         NotLeaderException refusal = await Assert.ThrowsAsync<NotLeaderException>(() => QueryAsync(client));
 
         Assert.Matches($"can't reach it at {leader.Address}: the connection was refused.*advertise_client", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_leader_that_takes_a_call_and_stays_silent_is_not_called_unreachable()
+    {
+        var time = new FakeTimeProvider();
+        var silent = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
+        await using NodeHost leader = await StartAsync("prod", silent);
+        await using NodeHost follower = await StartAsync("prod", Redirecting(() => leader.Address));
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { follower.Address }, TimeProvider = time });
+        Task query = QueryAsync(client);
+        await Wait.UntilAsync(() => !silent.Kept.IsEmpty, "the leader has the call");
+
+        time.Advance(TimeSpan.FromMinutes(1));
+
+        NotLeaderException refusal = await Assert.ThrowsAsync<NotLeaderException>(() => query.WaitAsync(Wait.Limit));
+        Assert.Contains($"sent to {leader.Address}, and got no answer", refusal.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("advertise_client", refusal.Message, StringComparison.Ordinal);
     }
 
     private static ScriptedNode Redirecting(Func<string> leader) => new((_, request) =>

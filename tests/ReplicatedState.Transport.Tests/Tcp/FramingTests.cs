@@ -73,13 +73,34 @@ public sealed class FramingTests
         if (isAnswered)
             _ = StreamDrain.RunAsync(far, default);
 
-        time.Advance(TimeSpan.FromSeconds(5));
+        Pass(seconds: 5);
         Assert.False(near.IsAborted);
-        time.Advance(TimeSpan.FromSeconds(2));
+        Pass(seconds: 2);
 
         Assert.Equal(isClosed, near.IsAborted);
         if (isClosed)
             Assert.Equal("the node didn't answer in time", ConnectionFailure.Reason(await Assert.ThrowsAsync<IOException>(() => reading)));
+
+        void Pass(int seconds)
+        {
+            for (int step = 0; step < seconds * 10; step++)
+                time.Advance(TimeSpan.FromMilliseconds(100));
+        }
+    }
+
+    [Fact]
+    public async Task Checks_that_a_starved_pool_runs_in_a_row_close_no_connection()
+    {
+        var time = new FakeTimeProvider();
+        Pipe there = new(Inline), back = new(Inline);
+        using var near = new PipeEnd(back, there, new() { TimeProvider = time });
+        await back.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
+        await near.ReadHeadersAsync(default);
+        _ = StreamDrain.RunAsync(near, default);
+
+        time.Advance(TimeSpan.FromSeconds(30));
+
+        Assert.False(near.IsAborted);
     }
 
     private static byte[] Encode(TcpFrameKind kind, byte[] body)
