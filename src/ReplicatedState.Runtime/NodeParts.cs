@@ -135,6 +135,7 @@ internal sealed class NodeParts
             _administrator,
             spaceWatch,
             Cursors,
+            new StarvationWatch(Node, services.IsThreadPoolWaiting),
             new Maintenance(Node, slabs, Storage));
     }
 

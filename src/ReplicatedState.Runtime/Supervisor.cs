@@ -25,6 +25,7 @@ internal sealed class Supervisor(
     Administrator administrator,
     SpaceWatch space,
     CursorTable cursors,
+    StarvationWatch starvation,
     Maintenance maintenance) : IActor
 {
     private const int LookIntervalMsMax = 250;
@@ -89,6 +90,7 @@ internal sealed class Supervisor(
             administrator.Look(now);
             space.Look(now);
             cursors.Expire(now);
+            starvation.Look(_lookIntervalMs);
             maintenance.Look(now);
         }
 

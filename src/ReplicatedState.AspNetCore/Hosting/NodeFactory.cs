@@ -36,6 +36,7 @@ internal static class NodeFactory
                 Entropy = new SystemEntropy(),
                 Loggers = loggers,
                 Meter = meters.Create(StatusMetrics.MeterName),
+                IsThreadPoolWaiting = new ThreadPoolProbe().IsWaiting,
             },
             [.. machines]);
     }

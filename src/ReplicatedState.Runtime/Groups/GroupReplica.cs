@@ -73,7 +73,11 @@ internal sealed class GroupReplica
         if (_services.LostEntries.HasLostEntries && message.Kind != MessageKind.Heartbeat)
             return;
         if (message.Kind == MessageKind.HeartbeatResponse)
+        {
             Parts.Comparison.OnClaim(message);
+            Parts.Succession.Lag.OnClaim(message.From, message.Applied.Index);
+        }
+
         _core.Step(message);
         Parts.Telemetry.OnStepped(message);
         if (message.From == _core.Status.Leader)
@@ -89,6 +93,7 @@ internal sealed class GroupReplica
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
+        Parts.Succession.Lag.Look(_core.Status.Applied, nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
         Parts.Time.Look(nowMs);

@@ -59,6 +59,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Whether an operator has drained the node, so that it leads only if no other voter can. Any thread.</summary>
     public bool IsDrained { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the process's thread pool takes up no work, so that clients get no answers. Any thread.</summary>
+    public bool IsStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether a backup reads the log, so that compaction waits. Any thread.</summary>
     public bool IsLogHeld => Volatile.Read(ref _backups) > 0;
 

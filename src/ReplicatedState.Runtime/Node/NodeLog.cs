@@ -112,6 +112,13 @@ internal sealed partial class NodeLog(ILogger logger)
         27, LogLevel.Error, "Group {Group} ({GroupName}): the state behind entry {Index} can't be hashed, so it isn't compared: {Flaw}")]
     public partial void StateNotHashed(GroupId group, string groupName, ulong index, string flaw);
 
+    [LoggerMessage(
+        28,
+        LogLevel.Warning,
+        "Work has waited in the thread pool for {WaitedMs} ms, so clients get no answers. If that lasts, the node transfers its "
+        + "leadership. Look for code that blocks the pool's threads")]
+    public partial void ThreadPoolStarved(long waitedMs);
+
     [LoggerMessage(30, LogLevel.Information, "Group {Group} ({GroupName}): members become {Configuration}, with the entry at {Index}")]
     public partial void ConfigurationProposed(GroupId group, string groupName, string configuration, ulong index);
 

@@ -33,4 +33,7 @@ public sealed record NodeServices
 
     /// <summary>The meter for durations, batch sizes and errors; null for none. The node doesn't dispose it.</summary>
     public Meter? Meter { get; init; }
+
+    /// <inheritdoc cref="ThreadPoolProbe.IsWaiting"/>
+    internal Func<bool> IsThreadPoolWaiting { get; init; } = static () => false;
 }

@@ -58,6 +58,24 @@ public sealed class SlowMachineTests : IDisposable
         Assert.Equal((1, 0), (preferred.Log.Count("transfers leadership"), preferred.Log.Count("which ranks higher")));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_leader_that_stops_hands_over_to_the_follower_that_keeps_up_with_applying(int lagging)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        followers[lagging].Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(500);
+
+        leader.Running!.Stop();
+        cluster.RunUntil(() => followers.Any(static node => node.Leads()));
+
+        Assert.True(followers[1 - lagging].Leads());
+    }
+
     [Fact]
     public void The_status_says_for_how_long_a_call_has_kept_the_machine_busy()
     {

@@ -15,6 +15,9 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
 
     private long _leadsSinceMs;
 
+    /// <summary>Which members lag in applying.</summary>
+    public ApplyLag Lag { get; } = new(node.Options.Raft.HeartbeatIntervalMs);
+
     /// <summary>Whether this node has led long enough for the members that are up to have reported.</summary>
     public bool HasReports(long nowMs) => nowMs - _leadsSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
@@ -41,7 +44,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
         if (core.Role != RaftRole.Leader)
             return "This node doesn't lead the group.";
         if (targetName is null)
-            return core.StepDown(IsUndrained) || core.StepDown() ? null : "No other voter is near enough to take over.";
+            return StepDown(IsUndrained) || core.StepDown() ? null : "No other voter is near enough to take over.";
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
         if (target.IsNone)
             return $"The cluster has no member '{targetName}'.";
@@ -56,7 +59,10 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     }
 
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>
-    public void TransferToFit(bool mustTakeEntries, long nowMs) => core.StepDown(voter => IsFit(voter, mustTakeEntries, nowMs));
+    public void TransferToFit(bool mustTakeEntries, long nowMs) => StepDown(voter => IsFit(voter, mustTakeEntries, nowMs));
+
+    private bool StepDown(Predicate<RaftId> canLead) =>
+        core.StepDown(voter => canLead(voter) && Lag.KeepsUp(voter)) || core.StepDown(canLead);
 
     private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
 

@@ -7,7 +7,7 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
 /// Gives leadership up when this node can't serve the group: its disk stalls or is nearly full, its machine hangs, is halted or outdated,
-/// or it is drained. Takes it over from a leader whose release can't know that.
+/// its thread pool starves, or it is drained. Takes it over from a leader whose release can't know that.
 /// </summary>
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
@@ -35,11 +35,13 @@ internal sealed class Yielding(
 
     private bool LacksVersion => versions.OfBinary != 0 && versions.OfBinary < versions.Ordered;
 
+    private bool Hangs => loans.CallMs > CallMsMax || node.IsStarved;
+
     /// <summary>Checks all reasons.</summary>
     public void Look(long nowMs)
     {
         // Otherwise the next leader would hand leadership back to a preferred voter that has just yielded it.
-        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || loans.CallMs > CallMsMax || LacksVersion;
+        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion;
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
@@ -81,10 +83,10 @@ internal sealed class Yielding(
             succession.TransferToFit(mustTakeEntries: true, nowMs);
     }
 
-    /// <summary>A command may hang on every replica. A node that hung before it led keeps leading, or leadership would circle.</summary>
+    /// <summary>All replicas may hang or starve. A node that did so before it led keeps leading, or leadership would circle.</summary>
     private void YieldWhereHung(long nowMs)
     {
-        bool hangs = loans.CallMs > CallMsMax;
+        bool hangs = Hangs;
         _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
         if (IsDue(hangs && !_hungAsFollower, ref _nextWhereHungMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);

@@ -32,6 +32,8 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
     /// <summary>If set, it runs the actors in place of <see cref="Actors"/>.</summary>
     public MeasuringScheduler? Measuring { get; set; }
 
+    public bool IsThreadPoolWaiting { get; set; }
+
     public CountingTransport Transport { get; private set; } = null!;
 
     public CapturedLog Log { get; } = new();
@@ -55,6 +57,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
                 Clock = new SkewedClock(cluster.Clock, this),
                 Entropy = new SeededRandom(((ulong)Name[^1] << 8) + _starts++),
                 Loggers = Log,
+                IsThreadPoolWaiting = () => IsThreadPoolWaiting,
             },
             Machines);
         Running.Start();

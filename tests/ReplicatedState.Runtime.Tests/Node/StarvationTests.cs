@@ -1,0 +1,55 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>A node whose thread pool takes up no work still sends heartbeats, but answers no client.</summary>
+public sealed class StarvationTests
+{
+    private static readonly int TimeoutMs = TestCluster.Raft.ElectionTimeoutMaxMs;
+
+    [Fact]
+    public void A_starved_leader_warns_once_and_hands_all_its_groups_over()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode starved = cluster.Leader;
+
+        starved.IsThreadPoolWaiting = true;
+        cluster.RunFor(3 * TimeoutMs);
+
+        Assert.All(starved.Running!.Status.Groups, group => Assert.Equal(RaftRole.Follower, group.Role));
+        Assert.Equal(1, starved.Log.Count("thread pool"));
+    }
+
+    [Fact]
+    public void Short_waits_change_no_leader()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode leader = cluster.Leader;
+        ulong term = leader.Group()!.Term;
+
+        for (int i = 0; i < 10; i++)
+        {
+            leader.IsThreadPoolWaiting = i % 2 == 0;
+            cluster.RunFor(TimeoutMs);
+        }
+
+        Assert.Equal(term, leader.Group()!.Term);
+    }
+
+    [Fact]
+    public void Leadership_does_not_circle_while_all_nodes_starve()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        ulong term = cluster.Leader.Group()!.Term;
+
+        foreach (TestNode node in cluster.Nodes)
+            node.IsThreadPoolWaiting = true;
+        cluster.RunFor(20 * TimeoutMs);
+
+        Assert.Equal(term + 1, cluster.Leader.Group()!.Term);
+    }
+}
