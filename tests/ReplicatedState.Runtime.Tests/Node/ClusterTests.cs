@@ -124,6 +124,36 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public void The_leader_keeps_the_entries_behind_a_snapshot_that_it_is_sending()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { SnapshotThreshold = 50, TrailingLogs = 10 });
+        TestNode leader = cluster.Leader, straggler = cluster.Nodes.First(node => !node.Leads());
+        straggler.Kill();
+        cluster.RunFor(1000);
+        WriteUntilSnapshotPasses(100);
+        straggler.Actors.Hold(static name => name == "snapshots");
+        straggler.Start();
+        cluster.RunFor(100);
+        ulong sent = leader.Group()!.SnapshotIndex;
+
+        WriteUntilSnapshotPasses(sent + 50);
+
+        Assert.InRange(leader.Group()!.FirstIndex, 2UL, sent + 1);
+        straggler.Actors.Release();
+        cluster.AssertReplicasBecomeEqual();
+
+        void WriteUntilSnapshotPasses(ulong index)
+        {
+            while (leader.Group()!.SnapshotIndex <= index)
+            {
+                for (int i = 0; i < 20; i++)
+                    leader.Command(Tally.Add("a", 1));
+                cluster.RunFor(20);
+            }
+        }
+    }
+
+    [Fact]
     public void A_node_transfers_leadership_before_it_stops()
     {
         TestCluster cluster = TestCluster.Formed(3);

@@ -51,14 +51,19 @@ internal sealed class LogCompaction(
         RaftOptions raft = node.Options.Raft;
         ulong trailing = (ulong)raft.TrailingLogs;
         ulong target = snapshotIndex - Math.Min(snapshotIndex, trailing);
-        ulong held = target;
+        ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
+        ulong oldest = Math.Max(log.Base.Index, snapshotIndex - Math.Min(snapshotIndex, longest));
         foreach (RaftId member in core.Status.Configuration.Members())
         {
-            if (reports.IsAround(member, core.Clock.MonotonicMs) && core.ProgressOf(member) is { State: ProgressState.Replicate } progress)
-                held = Math.Min(held, progress.Match);
+            if (!reports.IsAround(member, core.Clock.MonotonicMs) || core.ProgressOf(member) is not { } progress)
+                continue;
+
+            // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
+            ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
+            if (has >= oldest)
+                target = Math.Min(target, has);
         }
 
-        ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
-        return snapshotIndex - Math.Min(snapshotIndex, held) > longest ? target : held;
+        return target;
     }
 }
