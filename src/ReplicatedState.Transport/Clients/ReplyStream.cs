@@ -14,12 +14,13 @@ namespace ReplicatedState.Transport.Clients;
 /// </param>
 /// <remarks>
 /// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
-/// its stream is closed. This limits the memory that replies take.
+/// its stream is closed. This, and a limit of bytes for queries, bounds the memory that replies take.
 /// </remarks>
 internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null)
 {
     /// <summary>The largest reply that also carries the members' addresses. A larger one might exceed the message size with them.</summary>
     private const int SmallReplyMax = 4096;
+    private const long QueuedBytesMax = 32 * 1024 * 1024;
     private readonly Lock _gate = new();
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
@@ -31,6 +32,15 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
 
+    private bool IsFull
+    {
+        get
+        {
+            lock (_gate)
+                return _outgoing.QueuedBytes >= QueuedBytesMax;
+        }
+    }
+
     /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
     public Admission Admit()
     {
@@ -41,6 +51,15 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
                 return Admission.Submit;
             return _unanswered <= 2L * unansweredMax ? Admission.Refuse : Admission.CloseStream;
         }
+    }
+
+    /// <summary>Queues a query's reply. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
+    public void WriteRepeatable(ulong id, in NodeReply reply)
+    {
+        if (reply.Body.Length > SmallReplyMax && IsFull)
+            Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = "The client reads its replies slower than it asks." });
+        else
+            Write(id, reply);
     }
 
     /// <summary>Queues the reply of a counted call. Called by threads of the node.</summary>

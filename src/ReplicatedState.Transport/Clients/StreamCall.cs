@@ -40,7 +40,10 @@ internal sealed class StreamCall : ClientCall
 
     protected override void Answer(in NodeReply reply)
     {
-        Replies!.Write(Id, reply);
+        if (Kind == RequestKind.Query && reply.Cursor == 0)
+            Replies!.WriteRepeatable(Id, reply);
+        else
+            Replies!.Write(Id, reply);
         Recycle();
     }
 

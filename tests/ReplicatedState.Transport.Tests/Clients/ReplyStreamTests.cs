@@ -33,6 +33,25 @@ public sealed class ReplyStreamTests
     }
 
     [Fact]
+    public void Large_results_for_a_slow_client_are_refused_beyond_32_MiB_but_never_those_of_commands()
+    {
+        var replies = new ReplyStream(unansweredMax: 1000);
+        byte[] result = new byte[1024 * 1024];
+        for (ulong id = 0; id < 100; id++)
+            replies.WriteRepeatable(id, new NodeReply { Body = result });
+        replies.Write(100, new NodeReply { Body = result });
+
+        (int large, int all) = (0, 0);
+        while (replies.Take() is { } message)
+        {
+            using (message)
+                (large, all) = (large + (message.Length / result.Length), all + message.Items);
+        }
+
+        Assert.Equal((33, 101), (large, all));
+    }
+
+    [Fact]
     public async Task Replies_that_arrive_during_a_write_are_sent_together()
     {
         var replies = new ReplyStream(unansweredMax: 1000);
