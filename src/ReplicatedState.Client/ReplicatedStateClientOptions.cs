@@ -96,6 +96,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>The share of this process's own traces in which calls get a span; null for no spans. A node's own client sets it.</summary>
     internal Func<double?> TraceSampleRate { get; set; } = static () => 1;
 
+    /// <summary>In a node's own client, whose first endpoint is that node: whether it leads a machine.</summary>
+    internal Func<string?, bool> OwnNodeLeads { get; set; } = static _ => false;
+
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 

@@ -325,6 +325,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 
     /// <summary>Closes everything when all shards are done, on the last one's thread.</summary>
+    /// <summary>Whether this node leads a machine, as far as it knows. Any thread.</summary>
+    internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
+
     private void OnClosed()
     {
         NodeParts parts = _parts!;

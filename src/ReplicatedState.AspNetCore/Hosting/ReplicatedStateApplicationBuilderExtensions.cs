@@ -213,9 +213,9 @@ public static class ReplicatedStateApplicationBuilderExtensions
         var self = new InProcessEndpoint(
             configuration.Addresses.AdvertisedPeer, provider.GetRequiredService<IRequestSink>(), provider.GetRequiredService<IClock>());
         var others = new GrpcEndpointFactory(options, provider.GetService<ILoggerFactory>());
-        return new InProcessClient(
-            options,
-            new ReplicatedStateClient(options, new InProcessEndpointFactory(provider.GetRequiredService<ReplicatedNode>(), self, others)));
+        ReplicatedNode node = provider.GetRequiredService<ReplicatedNode>();
+        options.OwnNodeLeads = node.Leads;
+        return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 
     private static void AddHealth(IServiceCollection services)

@@ -5,18 +5,29 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>One query call. A query changes nothing, so every attempt may be repeated on any node.</summary>
 /// <remarks>
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
-/// configured node.
+/// configured node. A node's own client asks that node first while it leads: a former leader answers too,
+/// and would be asked for ever.
 /// </remarks>
 internal sealed class QueryCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
 {
     private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
+    private bool _wasSent;
 
     /// <summary>Whether the result is a sequence to be returned in pages.</summary>
     public bool InPages { get; set; }
 
     public override TimeSpan Lifetime => Environment.Options.CallTimeout;
+
+    public override IClientEndpoint Target
+    {
+        get
+        {
+            (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
+            return preferred != own && !_wasSent && Environment.Options.OwnNodeLeads(route.Machine) ? own : preferred;
+        }
+    }
 
     protected override PreferredEndpoint Preferred =>
         _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease ? route.Leader : route.Nearest;
@@ -30,6 +41,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     public void Begin(RequestBuffer request, ReadConsistency consistency, SeenHistory seen)
     {
         _request = request;
+        _wasSent = false;
         _ownSession = consistency == ReadConsistency.Session;
         _consistency = _ownSession ? ReadConsistency.AtLeast(seen.Token) : consistency;
         Seen = seen;
@@ -39,18 +51,22 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     /// <summary>Ends the call.</summary>
     public void Finish() => _request = null;
 
-    public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
-        new ClientRequest
-        {
-            Kind = ClientCallKind.Query,
-            Machine = route.Machine,
-            Consistency = _consistency,
-            InPages = InPages,
-            TraceParent = TraceParent,
-            Payload = _request!.Written,
-            Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
-        },
-        cancellationToken);
+    public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
+    {
+        _wasSent = true;
+        return endpoint.SendAsync(
+            new ClientRequest
+            {
+                Kind = ClientCallKind.Query,
+                Machine = route.Machine,
+                Consistency = _consistency,
+                InPages = InPages,
+                TraceParent = TraceParent,
+                Payload = _request!.Written,
+                Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
+            },
+            cancellationToken);
+    }
 
     public override ConsensusException End(ConsensusException refusal)
     {

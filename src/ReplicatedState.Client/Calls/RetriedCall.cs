@@ -39,7 +39,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public string? TraceParent { get; set; }
 
     /// <summary>The node for the next attempt.</summary>
-    public IClientEndpoint Target => Preferred.Current;
+    public virtual IClientEndpoint Target => Preferred.Current;
 
     /// <summary>True if no other node can answer the call, so that a refusal by this node is final.</summary>
     protected virtual bool IsBoundToNode => false;

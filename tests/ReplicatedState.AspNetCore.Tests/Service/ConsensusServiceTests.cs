@@ -46,6 +46,26 @@ public sealed class ConsensusServiceTests
     }
 
     [Fact]
+    public async Task A_node_that_has_become_the_leader_answers_its_own_queries()
+    {
+        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        string leader = await cluster.LeaderAsync();
+        string next = ShopCluster.Founders.First(name => name != leader);
+        IConsensusService service = cluster.Get<IConsensusService>(next);
+        await service.ApplyAsync("receive", new JsonObject { ["article"] = "a", ["count"] = 5 });
+        await service.TransferLeadershipAsync(next);
+        long before = service.GetStats().OperationsTotal;
+
+        for (int i = 0; i < 20; i++)
+            await service.ReadAsync("names");
+
+        await Eventually.HoldsAsync(
+            "the new leader counts the queries",
+            () => Task.FromResult(service.GetStats().OperationsTotal >= before + 10),
+            () => $"{service.GetStats().OperationsTotal - before} operations");
+    }
+
+    [Fact]
     public async Task Watchers_see_the_present_state_first_and_then_each_change()
     {
         await using ShopCluster cluster = await ShopCluster.FormAsync();
