@@ -56,6 +56,10 @@ internal static class ConnectionFailure
             }
         }
 
+        // A failed write closes the connection under its read, and the other way round.
+        if (failure is ObjectDisposedException)
+            return "the connection was closed";
+
         // This side cancels a stream if the node is silent for too long.
         if (failure is RpcException { StatusCode: StatusCode.Cancelled })
             return "the node didn't answer in time";

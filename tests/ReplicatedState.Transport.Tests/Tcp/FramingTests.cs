@@ -103,6 +103,10 @@ public sealed class FramingTests
         Assert.False(near.IsAborted);
     }
 
+    [Fact]
+    public void A_read_that_a_failed_write_has_ended_reports_a_closed_connection() =>
+        Assert.Equal("the connection was closed", ConnectionFailure.Reason(new ObjectDisposedException(nameof(NetworkStream))));
+
     private static byte[] Encode(TcpFrameKind kind, byte[] body)
     {
         var bytes = new ArrayBufferWriter<byte>();
