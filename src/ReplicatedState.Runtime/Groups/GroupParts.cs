@@ -94,7 +94,7 @@ internal sealed class GroupParts
         Encoding = new EncodingAgreement(
             node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.Supervisor);
 
-        var compaction = new LogCompaction(node, group, Core, log, Reports, Storage);
+        var compaction = new LogCompaction(node, group, Core, log, Reports, backlog, space, Storage);
         Capture = new SnapshotCapture(
             node,
             group,

@@ -123,11 +123,15 @@ public sealed class ClusterTests
         cluster.AssertReplicasBecomeEqual();
     }
 
-    [Fact]
-    public void The_leader_keeps_the_entries_behind_a_snapshot_that_it_is_sending()
+    [Theory]
+    [InlineData(1, 50, true)]
+    [InlineData(1, 1000, false)] // the entries are larger than a snapshot
+    [InlineData(200_000, 1000, true)]
+    public void The_leader_keeps_the_entries_behind_a_snapshot_that_it_is_sending(int stateBytes, ulong entries, bool areKept)
     {
         TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { SnapshotThreshold = 50, TrailingLogs = 10 });
         TestNode leader = cluster.Leader, straggler = cluster.Nodes.First(node => !node.Leads());
+        leader.Command(Tally.Add(new string('s', stateBytes), 1));
         straggler.Kill();
         cluster.RunFor(1000);
         WriteUntilSnapshotPasses(100);
@@ -136,9 +140,9 @@ public sealed class ClusterTests
         cluster.RunFor(100);
         ulong sent = leader.Group()!.SnapshotIndex;
 
-        WriteUntilSnapshotPasses(sent + 50);
+        WriteUntilSnapshotPasses(sent + entries);
 
-        Assert.InRange(leader.Group()!.FirstIndex, 2UL, sent + 1);
+        Assert.Equal(areKept, leader.Group()!.FirstIndex <= sent + 1);
         straggler.Actors.Release();
         cluster.AssertReplicasBecomeEqual();
 

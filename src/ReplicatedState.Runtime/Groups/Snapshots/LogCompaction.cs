@@ -1,16 +1,25 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Removes the part of the log that a snapshot covers, except for what followers still need.</summary>
 internal sealed class LogCompaction(
-    NodeContext node, ClusterGroup group, RaftCore core, GroupLog log, MemberReports reports, GroupStorage storage)
+    NodeContext node,
+    ClusterGroup group,
+    RaftCore core,
+    GroupLog log,
+    MemberReports reports,
+    SnapshotBacklog backlog,
+    DiskSpace space,
+    GroupStorage storage)
 {
     /// <summary>
-    /// Slow followers delay compaction at most until the log is this many times longer than configured. Then they get a snapshot instead.
+    /// Slow followers delay compaction until the log is this many times longer than configured, and larger than the snapshot. Then they
+    /// get a snapshot instead.
     /// </summary>
     private const ulong HeldBackTimesMax = 8;
 
@@ -52,6 +61,8 @@ internal sealed class LogCompaction(
         ulong trailing = (ulong)raft.TrailingLogs;
         ulong target = snapshotIndex - Math.Min(snapshotIndex, trailing);
         ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
+        if (!space.IsLow)
+            longest = Math.Max(longest, backlog.SnapshotInEntries);
         ulong oldest = Math.Max(log.Base.Index, snapshotIndex - Math.Min(snapshotIndex, longest));
         foreach (RaftId member in core.Status.Configuration.Members())
         {

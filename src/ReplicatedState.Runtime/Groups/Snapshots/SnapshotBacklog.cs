@@ -3,6 +3,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>How much was applied since the group's last snapshot, and how large that one was.</summary>
 internal sealed class SnapshotBacklog(long nowMs)
 {
+    private long _entries;
+
     /// <summary>The size of the entries that were applied since.</summary>
     public long Bytes { get; private set; }
 
@@ -12,13 +14,17 @@ internal sealed class SnapshotBacklog(long nowMs)
     /// <summary>When the last snapshot was taken or installed; at first, when the group was opened.</summary>
     public long SnapshotAtMs { get; private set; } = nowMs;
 
+    /// <summary>How many entries like those before the last snapshot are as large as that snapshot.</summary>
+    public ulong SnapshotInEntries { get; private set; }
+
     /// <summary>Entries were applied.</summary>
-    public void Add(long bytes) => Bytes += bytes;
+    public void Add(int entries, long bytes) => (_entries, Bytes) = (_entries + entries, Bytes + bytes);
 
     /// <summary>A snapshot was taken or installed.</summary>
     public void Reset(long snapshotBytes, long nowMs)
     {
-        Bytes = 0;
+        SnapshotInEntries = (ulong)((double)snapshotBytes * _entries / Math.Max(1, Bytes));
+        (_entries, Bytes) = (0, 0);
         SnapshotBytes = snapshotBytes;
         SnapshotAtMs = nowMs;
     }
