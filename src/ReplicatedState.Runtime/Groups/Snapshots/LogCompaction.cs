@@ -71,7 +71,8 @@ internal sealed class LogCompaction(
 
             // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
             ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
-            if (has >= oldest)
+            bool isUnreachable = progress.State == ProgressState.Probe && has == progress.Match;
+            if (has >= oldest && !isUnreachable)
                 target = Math.Min(target, has);
         }
 
