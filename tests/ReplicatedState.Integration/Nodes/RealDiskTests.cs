@@ -38,6 +38,10 @@ public sealed class RealDiskTests : IDisposable
     public async Task A_file_system_that_is_shut_down_stops_the_node_and_loses_no_acknowledged_command(string store)
     {
         _volume.MountExt4();
+
+        // The containers of other tests keep copies of all mounts, as this process does.
+        await using var container = BankProcess.StartCommand(["unshare", "--mount", "sh", "-c", "echo ready; exec cat"]);
+        await container.SaysAsync("ready");
         await using (BankProcess node = await StartAndVerifyAsync(store))
         {
             await LoadUntilExitAsync(node, commandBytes: 500, faultAfter: 250, _volume.CutPower);
@@ -100,7 +104,14 @@ public sealed class RealDiskTests : IDisposable
             ("CONSENSUS_RAFT__TRAILING_LOGS", "10"));
         try
         {
-            await Eventually.HoldsAsync("the node to be ready", () => BankProcess.IsReadyAsync(_httpPort), () => node.Output);
+            await Eventually.HoldsAsync(
+                "the node to be ready", async () => node.HasExited || await BankProcess.IsReadyAsync(_httpPort), () => node.Output);
+            if (node.HasExited)
+            {
+                await node.EndsAsync();
+                Assert.Fail($"The node didn't start: {node.Output}");
+            }
+
             await using ReplicatedStateClient client = Connect();
             IBankClient bank = BankTrio.BankOf(client);
             foreach (Guid[] accounts in _acknowledged.Chunk(64))

@@ -39,7 +39,15 @@ internal sealed partial class Volume : IDisposable
     }
 
     /// <summary>Mounts the image again, with what had reached it.</summary>
-    public void PowerOn() => Assert.True(Run("umount", MountPoint) && MountImage());
+    public void PowerOn()
+    {
+        Assert.True(Run("umount", MountPoint));
+
+        // The stopped file system lives on in mount namespaces that were created meanwhile, and mounting the same file would return it.
+        File.Copy(Image, Image + ".copy");
+        File.Move(Image + ".copy", Image, overwrite: true);
+        Assert.True(MountImage());
+    }
 
     public void Dispose()
     {
