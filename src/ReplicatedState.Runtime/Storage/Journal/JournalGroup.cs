@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Storage;
 internal sealed class JournalGroup(GroupId id)
 {
     // The position of entry Base.Index + 1 + i.
-    private readonly List<EntryPlace> _places = [];
+    private readonly EntryPlaces _places = new();
 
     public GroupId Id => id;
 
@@ -23,7 +23,7 @@ internal sealed class JournalGroup(GroupId id)
     public ulong LastIndex => Base.Index + (ulong)_places.Count;
 
     /// <summary>The first entry whose position isn't known; 0 if all are known.</summary>
-    public ulong FirstMissing => _places.FindIndex(place => place.Segment is null) is var at && at < 0 ? 0 : Base.Index + 1 + (ulong)at;
+    public ulong FirstMissing => FirstIn(null);
 
     public EntryPlace PlaceOf(ulong index) => _places[(int)(index - Base.Index - 1)];
 
@@ -50,7 +50,7 @@ internal sealed class JournalGroup(GroupId id)
         while (LastIndex >= from && _places.Count > 0)
         {
             Forget(_places[^1]);
-            _places.RemoveAt(_places.Count - 1);
+            _places.RemoveLast();
         }
     }
 
@@ -66,14 +66,13 @@ internal sealed class JournalGroup(GroupId id)
         int count = (int)(newBase.Index - Base.Index);
         for (int i = 0; i < count; i++)
             Forget(_places[i]);
-        _places.RemoveRange(0, count);
+        _places.RemoveFirst(count);
         Base = newBase;
         Snapshot = snapshot;
     }
 
     /// <summary>The first entry that is stored in a segment; 0 if there is none.</summary>
-    public ulong FirstIn(JournalSegment segment) =>
-        _places.FindIndex(place => ReferenceEquals(place.Segment, segment)) is var at && at < 0 ? 0 : Base.Index + 1 + (ulong)at;
+    public ulong FirstIn(JournalSegment? segment) => _places.IndexIn(segment) is var at && at < 0 ? 0 : Base.Index + 1 + (ulong)at;
 
     public void WriteCheckpoint(ArrayBufferWriter<byte> payload)
     {
