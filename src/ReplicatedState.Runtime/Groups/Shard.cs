@@ -27,6 +27,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private readonly Lock _turn = new();
     private IWakeHandle? _wake;
     private long _frameBytes;
+    private bool _wasCallAlone;
     private bool _closed;
 
     public Shard(GroupServices services, GroupDirectory directory, int ordinal, Action handedOver, Action closedDown)
@@ -96,7 +97,8 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         Awaited first = IncomingCalls.AwaitedBy(request); // once posted, the object may belong to another call
         if (!_mailbox.TryPost(ShardMail.Request(group, request)))
             return false;
-        if (!group.Parts.Incoming.Awaits(first))
+        bool proposesHere = IsAloneAgain() && first == Awaited.Disk && Handoff.Current is null;
+        if (!group.Parts.Incoming.Awaits(first) && !(proposesHere && TryTurnHere()))
             _wake?.Wake();
         return true;
     }
@@ -157,8 +159,18 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     }
 
     /// <summary>
-    /// Runs a turn on a thread that has received a frame and takes no <see cref="Handoff"/>, such as one of the pool. Ticks, commands and
-    /// rare mail are left to the shard's thread, with its stack and its culture. Returns false if work is left for it.
+    /// Whether this call and the one before are the only ones under way, so that no batch would gather while the shard's thread wakes. The
+    /// first call of a burst is alone too, but the one before it wasn't.
+    /// </summary>
+    private bool IsAloneAgain()
+    {
+        bool wasAlone = _wasCallAlone;
+        return (_wasCallAlone = _services.Admission.Calls == 1) && wasAlone;
+    }
+
+    /// <summary>
+    /// Runs a turn on a thread that brings mail and takes no <see cref="Handoff"/>, such as one of the pool. Ticks, applying and rare mail
+    /// are left to the shard's thread, with its stack and its culture. Returns false if work is left for it.
     /// </summary>
     private bool TryTurnHere()
     {

@@ -52,6 +52,28 @@ public sealed class ThreadedNodeTests
     }
 
     [Fact]
+    public async Task A_single_caller_proposes_on_its_own_thread_and_the_node_applies_on_another()
+    {
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        var clock = new TurnCountingClock();
+        ReplicatedNode node = NewNode(scheduler, clock);
+        node.Start();
+        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        long before = TurnCountingClock.TurnsOfThisThread;
+
+        // A shard that is still awake takes the command itself, so not every call has a turn.
+        using var patience = new CancellationTokenSource(Patience);
+        while (TurnCountingClock.TurnsOfThisThread < before + 20)
+        {
+            patience.Token.ThrowIfCancellationRequested();
+            using WaitedCall call = WaitedCall.Command("tally");
+            node.Submit(call);
+            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
+            Assert.NotEqual(Environment.CurrentManagedThreadId, call.AnsweringThread);
+        }
+    }
+
+    [Fact]
     public async Task A_wake_up_is_never_lost_however_it_races_with_parking()
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
@@ -91,7 +113,7 @@ public sealed class ThreadedNodeTests
         Assert.Equal(0, deep.LeftMiB);
     }
 
-    private static ReplicatedNode NewNode(IScheduler scheduler) => new(
+    private static ReplicatedNode NewNode(IScheduler scheduler, IClock? clock = null) => new(
         new NodeOptions
         {
             Name = "n1",
@@ -105,7 +127,7 @@ public sealed class ThreadedNodeTests
             Disk = new SimulatedDisk(1),
             Transport = new PeerlessTransport(),
             Scheduler = scheduler,
-            Clock = new SystemClock(),
+            Clock = clock ?? new SystemClock(),
             Entropy = new SystemEntropy(),
             Loggers = NullLoggerFactory.Instance,
         },
@@ -141,6 +163,28 @@ public sealed class ThreadedNodeTests
             frame.Fill(1);
             return Dive(leftKiB - frame[0]);
         }
+    }
+
+    /// <summary>Every turn of a shard begins by reading the wall clock.</summary>
+    private sealed class TurnCountingClock : IClock
+    {
+        private readonly SystemClock _clock = new();
+
+        [field: ThreadStatic]
+        public static long TurnsOfThisThread { get; private set; }
+
+        public long WallMs
+        {
+            get
+            {
+                TurnsOfThisThread++;
+                return _clock.WallMs;
+            }
+        }
+
+        public long MonotonicMs => _clock.MonotonicMs;
+
+        public long MonotonicUs => _clock.MonotonicUs;
     }
 
     private sealed class CountingActor : IActor

@@ -13,6 +13,8 @@ internal sealed class WaitedCall : NodeRequest, IDisposable
 
     public long Number { get; private set; }
 
+    public int AnsweringThread { get; private set; }
+
     public bool IsComplete => _done.IsSet;
 
     /// <summary>Adds one to "a" of a tally.</summary>
@@ -22,6 +24,7 @@ internal sealed class WaitedCall : NodeRequest, IDisposable
     public override void Complete(in NodeReply reply)
     {
         _status = reply.Status;
+        AnsweringThread = Environment.CurrentManagedThreadId;
         if (reply.Status == ReplyStatus.Ok)
         {
             var reader = new MessagePackReader(reply.Body.ToArray());
