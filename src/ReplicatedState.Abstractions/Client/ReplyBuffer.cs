@@ -5,6 +5,9 @@ namespace ReplicatedState;
 /// <summary>An encoded result in pooled memory. Dispose it after decoding, and don't read it afterwards.</summary>
 public struct ReplyBuffer : IDisposable
 {
+    /// <summary>Most commands answer with one byte: nothing, a flag or a small number. Sharing these is cheaper than the pool.</summary>
+    private static readonly byte[][] SingleBytes = [.. Enumerable.Range(0, 256).Select(static value => new[] { (byte)value })];
+
     private byte[]? _pooled;
     private readonly int _length;
 
@@ -26,6 +29,8 @@ public struct ReplyBuffer : IDisposable
     /// <summary>Copies a result into pooled memory.</summary>
     public static ReplyBuffer Copy(ReadOnlySpan<byte> bytes)
     {
+        if (bytes is [byte only])
+            return new ReplyBuffer(SingleBytes[only], 1);
         byte[] pooled = ArrayPool<byte>.Shared.Rent(bytes.Length);
         bytes.CopyTo(pooled);
         return new ReplyBuffer(pooled, bytes.Length);
@@ -36,7 +41,7 @@ public struct ReplyBuffer : IDisposable
     {
         byte[]? pooled = _pooled;
         _pooled = null;
-        if (pooled is not null)
+        if (pooled is { Length: > 1 })
             ArrayPool<byte>.Shared.Return(pooled);
     }
 }

@@ -42,7 +42,7 @@ internal sealed class MachineChannel(
             IClientEndpoint endpoint = call.Target;
             EndpointReply reply = await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
             isReusable = call.TryAccept(reply, endpoint);
-            return isReusable ? Result(reply) : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
+            return isReusable ? reply.Body : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (span.Note(error))
         {
@@ -72,7 +72,7 @@ internal sealed class MachineChannel(
             IClientEndpoint endpoint = call.Target;
             EndpointReply reply = await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
             isReusable = call.TryAccept(reply, endpoint);
-            return isReusable ? Result(reply) : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
+            return isReusable ? reply.Body : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (span.Note(error))
         {
@@ -117,14 +117,12 @@ internal sealed class MachineChannel(
         throw error;
     }
 
-    private static ReplyBuffer Result(in EndpointReply reply) => reply.Body with { Index = reply.Index, Term = reply.Term };
-
     /// <summary>Ends a call whose first attempt didn't succeed. It is a method of its own, to keep the state of all others small.</summary>
     private async Task<ReplyBuffer> ContinueAsync(RetriedCall call, EndpointReply first, IClientEndpoint endpoint, CancellationToken token)
     {
         AttemptOutcome outcome = call.Evaluate(first, endpoint);
         if (outcome.RetryAfter is not null)
             outcome = await environment.Retries.ContinueAsync(call, outcome, token).ConfigureAwait(false);
-        return outcome.Error is { } error ? throw error : Result(outcome.Reply);
+        return outcome.Error is { } error ? throw error : outcome.Reply.Body;
     }
 }

@@ -5,8 +5,7 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>One query call. A query changes nothing, so every attempt may be repeated on any node.</summary>
 /// <remarks>
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
-/// configured node. A node's own client asks that node first while it leads: a former leader answers too,
-/// and would be asked for ever.
+/// configured node. A node's own client asks that node first while it leads: a former leader answers too, and would be asked for ever.
 /// </remarks>
 internal sealed class QueryCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
 {
@@ -53,6 +52,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
+        TimeSpan remaining = _wasSent ? Remaining : Lifetime; // the first attempt follows at once, and needn't read the clock
         _wasSent = true;
         return endpoint.SendAsync(
             new ClientRequest
@@ -63,7 +63,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
                 InPages = InPages,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
-                Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
+                Timeout = Min(Environment.Options.AttemptTimeout, remaining),
             },
             cancellationToken);
     }

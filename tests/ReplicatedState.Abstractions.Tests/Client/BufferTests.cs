@@ -20,6 +20,20 @@ public sealed class BufferTests
     }
 
     [Fact]
+    public void Replies_of_one_byte_stay_intact_when_others_are_disposed()
+    {
+        using ReplyBuffer kept = ReplyBuffer.Copy([0xC0]);
+
+        for (int value = 0; value <= byte.MaxValue; value++)
+        {
+            using ReplyBuffer reply = ReplyBuffer.Copy([(byte)value]);
+            Assert.Equal([(byte)value], reply.Bytes.ToArray());
+        }
+
+        Assert.Equal([0xC0], kept.Bytes.ToArray());
+    }
+
+    [Fact]
     public void Large_requests_leave_no_garbage()
     {
         const int Bytes = 1024 * 1024;
