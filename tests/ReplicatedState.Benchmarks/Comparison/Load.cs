@@ -4,17 +4,28 @@ using System.Security.Cryptography;
 
 namespace ReplicatedState.Benchmarks.Comparison;
 
-/// <summary>One measurement of one system: calls a second, and the CPU time of a call in all its nodes and in this process.</summary>
-internal sealed record Load(double PerSecond, double ServerUs, double GeneratorUs)
+/// <summary>The calls that a system answered in some time, and the CPU time that they took in all its nodes and in this process.</summary>
+internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpan Generator)
 {
     private const int ClientsPerConnection = 64;
-    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.4);
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.25);
     private static readonly byte[] Value = RandomNumberGenerator.GetBytes(
         int.Parse(Environment.GetEnvironmentVariable("BYTES") ?? "256", CultureInfo.InvariantCulture));
 
     /// <summary>Larger values have fewer keys, so that the state keeps its size.</summary>
     public static string[] Keys { get; } =
         [.. Enumerable.Range(0, Math.Clamp(10_000 * 256 / Value.Length, 1, 10_000)).Select(i => $"key-{i:D12}")];
+
+    public static Load None { get; } = new(0, default, default, default);
+
+    public double PerSecond => Calls / Time.TotalSeconds;
+
+    public double ServerUs => Servers.TotalMicroseconds / Calls;
+
+    public double GeneratorUs => Generator.TotalMicroseconds / Calls;
+
+    public static Load operator +(Load one, Load other) =>
+        new(one.Calls + other.Calls, one.Time + other.Time, one.Servers + other.Servers, one.Generator + other.Generator);
 
     public static async Task<Load> MeasureAsync(Cluster cluster, Step step, TimeSpan duration)
     {
@@ -27,11 +38,8 @@ internal sealed record Load(double PerSecond, double ServerUs, double GeneratorU
         (TimeSpan servers, TimeSpan own, long before) = (cluster.Cpu, Environment.CpuUsage.TotalTime, Volatile.Read(ref answered));
         var time = Stopwatch.StartNew();
         await Task.Delay(duration);
-        double calls = Volatile.Read(ref answered) - before;
         var load = new Load(
-            calls / time.Elapsed.TotalSeconds,
-            (cluster.Cpu - servers).TotalMicroseconds / calls,
-            (Environment.CpuUsage.TotalTime - own).TotalMicroseconds / calls);
+            Volatile.Read(ref answered) - before, time.Elapsed, cluster.Cpu - servers, Environment.CpuUsage.TotalTime - own);
         Volatile.Write(ref isOver, true);
         await Task.WhenAny(clients, Task.Delay(TimeSpan.FromSeconds(5)));
         if (failed > 0)

@@ -11,6 +11,7 @@ if (args.Length < 5)
 
 int rounds = int.Parse(args[0], CultureInfo.InvariantCulture);
 var duration = TimeSpan.FromSeconds(double.Parse(args[1], CultureInfo.InvariantCulture));
+var turn = TimeSpan.FromSeconds(0.5);
 Step[] steps = [.. Step.All.Where(step => Regex.IsMatch(step.ToString(), args[2]))];
 if (steps.Length == 0)
 {
@@ -26,7 +27,7 @@ foreach (Cluster cluster in clusters)
     Console.Error.WriteLine($"warming up {cluster.Name}");
     await Load.MeasureAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(20));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
-        await Load.MeasureAsync(cluster, step, TimeSpan.FromSeconds(2));
+        await Load.MeasureAsync(cluster, step, TimeSpan.FromSeconds(5));
 }
 
 for (int round = 1; round <= rounds; round++)
@@ -35,9 +36,8 @@ for (int round = 1; round <= rounds; round++)
     double syncUs = await DiskFloor.MeasureAsync(args[3]);
     foreach (Step step in steps)
     {
-        foreach (Cluster cluster in clusters.Select((_, turn) => clusters[(turn + round) % clusters.Length]).Where(c => c.Serves(step)))
+        foreach ((Cluster cluster, Load load) in await MeasureInTurnsAsync(step))
         {
-            Load load = await Load.MeasureAsync(cluster, step, duration);
             loads.Add((step, cluster, load));
             table.Add(step.ToString(), cluster, load.PerSecond);
             Console.Error.WriteLine(
@@ -61,6 +61,21 @@ for (int round = 1; round <= rounds; round++)
 
 table.Print();
 return 0;
+
+// A shared machine changes its speed within seconds, so the turns are short, and their order changes.
+async Task<IEnumerable<(Cluster, Load)>> MeasureInTurnsAsync(Step step)
+{
+    Cluster[] order = [.. clusters.Where(cluster => cluster.Serves(step))];
+    Dictionary<Cluster, Load> sums = order.ToDictionary(cluster => cluster, _ => Load.None);
+    for (TimeSpan measured = TimeSpan.Zero; measured < duration; measured += turn)
+    {
+        Random.Shared.Shuffle(order);
+        foreach (Cluster cluster in order)
+            sums[cluster] += await Load.MeasureAsync(cluster, step, turn);
+    }
+
+    return sums.Select(sum => (sum.Key, sum.Value));
+}
 
 async Task MeasureRestAsync(TimeSpan rest)
 {

@@ -1,23 +1,24 @@
 #!/usr/bin/env bash
 # Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
-# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
-# ROWS and STEPS choose rows by their beginning and their clients, SECS is the length of one measurement, BYTES the size of a value,
-# and TMPDIR is on the measured disk.
-# The systems grpc and tcp are this project; so are journal (tcp with that store) and native (journal, compiled ahead of time).
+# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=1.5] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
+# ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
+# BYTES is the size of a value, and TMPDIR is on the measured disk.
+# The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time)
+# and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp journal native dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp journal native unsynced dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
-[ -z "$(ss -Hltn 'sport >= :23700 and sport < :23800')" ] || refuse 'Another process listens on a port from 23700 to 23799. End it first.'
+[ -z "$(ss -Hltn 'sport >= :23700 and sport < :23820')" ] || refuse 'Another process listens on a port from 23700 to 23819. End it first.'
 # Not /tmp, which may be in memory, where a sync costs nothing.
 data=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | dotnext | kommander | bare | unreplicated) ;;
+    grpc | tcp | journal | unsynced | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -37,6 +38,7 @@ run() {
   case $1 in
     grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
     journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
+    unsynced) CONSENSUS_STORAGE__SYNC_WRITES=false exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     native) CONSENSUS_STORAGE__TYPE=journal exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
     hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;
     etcd) exec etcd --name "n$2" --data-dir "$data/$1$2" --logger zap --log-level error \
@@ -58,5 +60,5 @@ for system in $systems; do
   port=$((port + 10))
 done
 
-dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
+dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-1.5}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
   refuse "$(tail -n 5 "$data"/*.log)"
