@@ -34,6 +34,9 @@ public sealed partial class ZoneTreeLogStore
 
             if (_merge is null && IsMergeDue)
             {
+                // A merge removes only entries whose compaction is durable. At rest, or without storage.sync_writes, no other sync comes.
+                if (_unpublished.Count > 0)
+                    Sync();
                 BeginMerge();
                 worked = true;
             }
@@ -47,8 +50,7 @@ public sealed partial class ZoneTreeLogStore
         return worked;
     }
 
-    private bool IsMergeDue =>
-        _frozenBytes > 0 && (_compactedSinceMerge || _frozenBytes >= _options.FrozenBytesMax) && _unpublished.Count == 0;
+    private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _frozenBytes >= _options.FrozenBytesMax);
 
     /// <summary>
     /// Starts a new writable segment. ZoneTree then prepares the next one on a pool thread, which includes syncs. The store waits for that,
@@ -63,12 +65,11 @@ public sealed partial class ZoneTreeLogStore
         _segmentBytes = 0;
     }
 
-    /// <summary>Writes that outrun a merge stay in memory. So they are slowed down at half of the limit, and wait at the limit.</summary>
-    private void KeepPaceWithMerge()
+    /// <summary>Writes that outrun a merge stay in memory. So syncs are slowed down at half of the limit, and writes wait at it.</summary>
+    private void WaitForMerge(long fromAheadBytes, int timeoutMs)
     {
-        long aheadBytes = _frozenBytes - _mergingBytes;
-        if (aheadBytes >= _options.FrozenBytesMax / 2)
-            _merge?.Join(aheadBytes >= _options.FrozenBytesMax ? Timeout.Infinite : SlowdownMs);
+        if (_frozenBytes - _mergingBytes >= fromAheadBytes)
+            _merge?.Join(timeoutMs);
     }
 
     /// <summary>ZoneTree keeps every block that a reader has loaded until it is told to release them. Any thread.</summary>

@@ -52,6 +52,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
+            WaitForMerge(_options.FrozenBytesMax, Timeout.Infinite);
             GroupLog log = FindOrAdd(group);
             if (operation.HardState is { } hardState)
                 WriteHardState(log, hardState);
@@ -77,7 +78,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
-            KeepPaceWithMerge();
+            WaitForMerge(_options.FrozenBytesMax / 2, SlowdownMs);
             // In shared mode, the sync runs on this thread, before the method returns its task.
             _tree.SyncWALAsync().GetAwaiter().GetResult();
         }

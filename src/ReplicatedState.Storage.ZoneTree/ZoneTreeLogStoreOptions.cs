@@ -10,7 +10,7 @@ public sealed record ZoneTreeLogStoreOptions
     public long SegmentBytes { get; init; } = 8L * 1024 * 1024;
 
     /// <summary>
-    /// The bytes of frozen segments at which they are merged to disk, even if no compaction has deleted their entries. Syncs wait for
+    /// The bytes of frozen segments at which they are merged to disk, even if no compaction has deleted their entries. Writes wait for
     /// a merge during which as much again was written. Default: 64 MiB.
     /// </summary>
     public long FrozenBytesMax { get; init; } = 64L * 1024 * 1024;

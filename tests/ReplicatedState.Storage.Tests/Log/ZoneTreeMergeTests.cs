@@ -16,12 +16,14 @@ public sealed class ZoneTreeMergeTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
-    public async Task Writes_wait_for_a_merge_that_they_have_outrun()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Writes_wait_for_a_merge_that_they_have_outrun(bool syncs)
     {
         using var disk = new ManualResetEventSlim();
         using ZoneTreeLogStore store = Open(new() { FrozenBytesMax = 4 * EntryBytes }, onMerge: disk.Wait);
-        Task writing = Task.Factory.StartNew(() => Write(store, 30), TaskCreationOptions.LongRunning);
+        Task writing = Task.Factory.StartNew(() => Write(store, 30, syncs), TaskCreationOptions.LongRunning);
 
         SpinWait.SpinUntil(() => Volatile.Read(ref _written) >= 8, TimeSpan.FromSeconds(60));
         await Task.WhenAny(writing, Task.Delay(500));
@@ -49,6 +51,20 @@ public sealed class ZoneTreeMergeTests : IDisposable
         }
     }
 
+    [Fact]
+    public void Compaction_causes_a_merge_although_no_sync_follows_it()
+    {
+        bool hasMerged = false;
+        using ZoneTreeLogStore store = Open(new() { MergeOnOwnThread = false }, onMerge: () => hasMerged = true);
+        Write(store, 10);
+        store.SetSnapshot(Group, Snapshot(10, 1));
+
+        store.Compact(Group, new LogPosition(8, 1));
+        store.Maintain();
+
+        Assert.True(hasMerged);
+    }
+
     private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)
     {
         IDisk disk = DispatchProxy.Create<IDisk, WatchedDisk>();
@@ -56,13 +72,14 @@ public sealed class ZoneTreeMergeTests : IDisposable
         return ZoneTreeLogStore.Open(disk, _directory, options with { SegmentBytes = EntryBytes, ZeroFillBytes = 16 * 1024 });
     }
 
-    private void Write(ZoneTreeLogStore store, ulong entries)
+    private void Write(ZoneTreeLogStore store, ulong entries, bool syncs = true)
     {
         store.Write(Group, HardState(1, 0, 0));
         for (ulong index = 1; index <= entries; index++)
         {
             store.Write(Group, Append(Entry(index, 1, new string('x', EntryBytes))));
-            store.Sync();
+            if (syncs)
+                store.Sync();
             store.Maintain();
             Volatile.Write(ref _written, index);
         }
