@@ -11,7 +11,7 @@ namespace ReplicatedState.Client.Tcp;
 internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, ConnectionSettings settings) : IMessageStream, IDisposable
 {
     private readonly SemaphoreSlim _writing = new(1);
-    private ITimer? _keepAlive;
+    private IDisposable? _keepAlive;
     private Status? _end;
     private long _checkedAt;
     private int _silentChecks;
@@ -28,12 +28,8 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     public async Task ReadHeadersAsync(CancellationToken cancellation)
     {
         await ReadFrameAsync(TcpFrameKind.Headers, receiver: null, toEnd: false, cancellation).ConfigureAwait(false);
-        if (settings.KeepAlive is not { Interval: var interval })
-            return;
-
-        // All connections of a process are checked at the same moments, so that one wake-up serves them.
-        var late = TimeSpan.FromTicks(settings.Time.GetElapsedTime(0).Ticks % interval.Ticks);
-        _keepAlive = settings.Time.CreateTimer(static stream => ((TcpMessageStream)stream!).Check(), this, interval - late, interval);
+        if (settings.KeepAlive is { Interval: var interval })
+            _keepAlive = SharedTimer.Subscribe(settings.Time, interval, Check);
     }
 
     public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
