@@ -48,7 +48,14 @@ public sealed partial class SimulatedDisk
         get
         {
             lock (_gate)
-                return _shown.Values.Distinct().Sum(inode => inode.Length);
+            {
+                // Without allocations, because tests count those of a node at rest, which asks for the free space.
+                long bytes = 0;
+                foreach (SimulatedInode inode in _shown.Values)
+                    bytes += _counted.Add(inode) ? inode.Length : 0;
+                _counted.Clear();
+                return bytes;
+            }
         }
     }
 

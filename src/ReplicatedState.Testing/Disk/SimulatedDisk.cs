@@ -18,6 +18,7 @@ public sealed partial class SimulatedDisk : IDisk
     private readonly HashSet<string> _directories = ["/"];
     private readonly HashSet<string> _locks = [];
     private readonly List<DirectoryChange> _unsyncedChanges = [];
+    private readonly HashSet<SimulatedInode> _counted = [];
     private Dictionary<string, SimulatedInode> _shown = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SimulatedInode> _medium = new(StringComparer.Ordinal);
 

@@ -37,12 +37,11 @@ public sealed class RestTests
     }
 
     [Fact]
-    public void Ticks_and_heartbeats_allocate_nothing()
+    public void Ticks_heartbeats_and_checks_of_the_free_space_allocate_nothing()
     {
         TestCluster cluster = Resting(machines: 3);
 
-        // Some windows have the check of the free space, which asks the file system once a second.
-        Assert.Equal(0, Enumerable.Range(0, 5).Min(_ => During(cluster, node => node.Measuring!.Allocated - node.Transport.Allocated)));
+        Assert.Equal(0, Enumerable.Range(0, 10).Sum(_ => During(cluster, node => node.Measuring!.Allocated - node.Transport.Allocated)));
     }
 
     [Fact]

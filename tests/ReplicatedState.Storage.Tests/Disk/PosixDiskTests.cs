@@ -28,6 +28,23 @@ public sealed partial class PosixDiskTests : IDisposable
         Assert.Equal(0, file.Read(4, content));
     }
 
+    [SkippableFact]
+    public void The_questions_of_a_node_at_rest_allocate_nothing()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "Windows has a disk of its own.");
+        string directory = _directory, file = In("file");
+        _disk.Open(file, FileOpenMode.New).Dispose();
+        Assert.True(Ask());
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        bool isPlausible = Ask();
+
+        Assert.Equal((0, true), (GC.GetAllocatedBytesForCurrentThread() - before, isPlausible));
+        Assert.False(_disk.FileExists(directory));
+
+        bool Ask() => _disk.FileExists(file) && _disk.FreeBytes(directory) <= _disk.TotalBytes(directory);
+    }
+
     [Fact]
     public void Each_open_mode_creates_or_refuses_files_as_documented()
     {

@@ -10,6 +10,9 @@ namespace ReplicatedState.Runtime.Storage;
 /// </summary>
 public sealed class PosixDisk : IDisk
 {
+    /// <summary>A node asks for the same path every second, and allocates nothing at rest.</summary>
+    private DriveInfo? _lastDrive;
+
     /// <summary>Creates it; holds no resources.</summary>
     /// <exception cref="PlatformNotSupportedException">The process is not a 64-bit one, or runs on Windows.</exception>
     public PosixDisk()
@@ -33,7 +36,7 @@ public sealed class PosixDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => Exists(path) && !DirectoryExists(path);
+    public bool FileExists(string path) => Exists(path) && !Directory.Exists(path);
 
     /// <inheritdoc/>
     public bool DirectoryExists(string path) => Exists(path + "/.");
@@ -84,20 +87,10 @@ public sealed class PosixDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public long FreeBytes(string path)
-    {
-        long free = 0;
-        Attempt("ask for the free space", path, () => free = new DriveInfo(path).AvailableFreeSpace);
-        return free;
-    }
+    public long FreeBytes(string path) => AskDrive("ask for the free space", path, static drive => drive.AvailableFreeSpace);
 
     /// <inheritdoc/>
-    public long TotalBytes(string path)
-    {
-        long total = 0;
-        Attempt("ask for the size of the file system", path, () => total = new DriveInfo(path).TotalSize);
-        return total;
-    }
+    public long TotalBytes(string path) => AskDrive("ask for the size of the file system", path, static drive => drive.TotalSize);
 
     /// <inheritdoc/>
     public IDisposable Lock(string path)
@@ -168,6 +161,21 @@ public sealed class PosixDisk : IDisk
         return [.. names.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
     }
 
+    private long AskDrive(string what, string path, Func<DriveInfo, long> figure)
+    {
+        try
+        {
+            return figure(_lastDrive is { } last && last.Name == path ? last : _lastDrive = new DriveInfo(path));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw Failure(what, path, error);
+        }
+    }
+
+    private static StorageFailedException Failure(string what, string path, Exception error) =>
+        new($"Can't {what}: {path}: {error.Message}", error);
+
     private static void Attempt(string what, string path, Action action)
     {
         try
@@ -176,7 +184,7 @@ public sealed class PosixDisk : IDisk
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new StorageFailedException($"Can't {what}: {path}: {error.Message}", error);
+            throw Failure(what, path, error);
         }
     }
 

@@ -22,6 +22,7 @@ public sealed class DataDirectory : IDisposable
     internal const string KeysName = "keys";
 
     private readonly IDisposable _lock;
+    private readonly string _identityPath;
     private readonly NodeIdentityFile _identity;
 
     private DataDirectory(IDisk disk, string path, IDisposable heldLock)
@@ -29,7 +30,8 @@ public sealed class DataDirectory : IDisposable
         Disk = disk;
         Path = path;
         _lock = heldLock;
-        _identity = new NodeIdentityFile(disk, System.IO.Path.Combine(path, "node.json"));
+        _identityPath = System.IO.Path.Combine(path, "node.json");
+        _identity = new NodeIdentityFile(disk, _identityPath);
     }
 
     /// <summary>The file system that holds it.</summary>
@@ -60,7 +62,7 @@ public sealed class DataDirectory : IDisposable
     internal string ReservePath => System.IO.Path.Combine(Path, "reserve");
 
     /// <summary>Whether the file with the identity is there.</summary>
-    internal bool HasIdentity => Disk.FileExists(System.IO.Path.Combine(Path, "node.json"));
+    internal bool HasIdentity => Disk.FileExists(_identityPath);
 
     /// <summary>Creates the directory if it is missing, and locks it.</summary>
     /// <exception cref="StorageFailedException">Another process uses it, or it can't be created.</exception>
