@@ -21,8 +21,10 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
 {
     private const long Idle = long.MaxValue;
 
-    /// <summary>Maintenance frees memory and disk space, so writes that never pause postpone it only for this long.</summary>
-    private const long MaintenanceDelayMaxUs = 20_000;
+    /// <summary>
+    /// Maintenance follows a write after this long, whether more writes come or not. In every short pause, it would delay the next batch.
+    /// </summary>
+    private const int MaintenanceDelayMs = 20;
 
     private readonly NodeContext _node;
     private readonly NodeMetrics _metrics;
@@ -36,7 +38,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private readonly long _batchDelayMaxUs;
     private IWakeHandle? _wake;
     private long _writingSinceUs = Idle;
-    private long? _busySinceUs;
+    private long? _maintainAtMs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
 
@@ -111,10 +113,10 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
             }
 
             if (waiting.IsEmpty)
-                return _maintaining && (_maintaining = Maintain());
-            if (_node.Clock.MonotonicUs - _busySinceUs >= MaintenanceDelayMaxUs)
+                return MaintainWhileIdle();
+            if (_node.Clock.MonotonicMs >= _maintainAtMs)
                 Maintain();
-            _busySinceUs ??= _node.Clock.MonotonicUs;
+            _maintainAtMs ??= _node.Clock.MonotonicMs + MaintenanceDelayMs;
             while (!waiting.IsEmpty)
                 waiting = waiting[Execute(waiting[..Math.Min(_batchMax, waiting.Length)])..];
             _maintaining = true;
@@ -131,12 +133,20 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         }
     }
 
+    private bool MaintainWhileIdle()
+    {
+        if (_maintainAtMs is not { } dueMs || _node.Clock.MonotonicMs >= dueMs)
+            return _maintaining && (_maintaining = Maintain());
+        _wake!.WakeAt(dueMs);
+        return false;
+    }
+
     /// <summary>Writes wait behind maintenance, so a stall in it shows in <see cref="WritingMs"/> too.</summary>
     private bool Maintain()
     {
         Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
         bool hasMore = _store.Maintain();
-        _busySinceUs = null;
+        _maintainAtMs = null;
         Volatile.Write(ref _writingSinceUs, Idle);
         return hasMore;
     }

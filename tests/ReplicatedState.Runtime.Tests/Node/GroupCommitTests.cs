@@ -41,6 +41,26 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
+    public void Maintenance_skips_short_pauses_between_writes_and_follows_the_last_one()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Nodes[0];
+        cluster.RunFor(200);
+        (long maintenances, long syncs, long beganMs) = (node.Store.Maintenances, node.Store.Syncs, cluster.Clock.NowUs / 1000);
+
+        for (int i = 0; i < 5; i++)
+        {
+            node.Command(Tally.Add("a", 1));
+            cluster.RunFor(1);
+        }
+
+        Assert.InRange((cluster.Clock.NowUs / 1000) - beganMs, 5, 19);
+        Assert.Equal((syncs + 5, maintenances), (node.Store.Syncs, node.Store.Maintenances));
+        cluster.RunFor(20);
+        Assert.True(node.Store.Maintenances > maintenances);
+    }
+
+    [Fact]
     public void Writes_that_never_pause_do_not_starve_maintenance()
     {
         TestCluster cluster = TestCluster.Formed(1);
