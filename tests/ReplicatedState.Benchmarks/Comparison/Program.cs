@@ -21,6 +21,14 @@ if (steps.Length == 0)
 
 Cluster[] clusters = [.. args[4..].Select(Cluster.Parse)];
 var table = new Table(clusters);
+var ratios = new Ratios(clusters, baseline: "dotnext");
+Dictionary<Cluster, long> firstMemory = [];
+foreach (Cluster cluster in clusters)
+{
+    await cluster.FindLeaderAsync(steps[0]);
+    firstMemory[cluster] = cluster.Memory;
+}
+
 foreach (Cluster cluster in clusters)
 {
     // Writes every key, and lets the just-in-time compiler finish.
@@ -60,6 +68,7 @@ for (int round = 1; round <= rounds; round++)
 }
 
 table.Print();
+ratios.Print();
 return 0;
 
 // A shared machine changes its speed within seconds, so the turns are short, and their order changes.
@@ -70,8 +79,10 @@ async Task<IEnumerable<(Cluster, Load)>> MeasureInTurnsAsync(Step step)
     for (TimeSpan measured = TimeSpan.Zero; measured < duration; measured += turn)
     {
         Random.Shared.Shuffle(order);
+        Dictionary<Cluster, Load> turns = [];
         foreach (Cluster cluster in order)
-            sums[cluster] += await Load.MeasureAsync(cluster, step, turn);
+            sums[cluster] += turns[cluster] = await Load.MeasureAsync(cluster, step, turn);
+        ratios.Add(step, turns);
     }
 
     return sums.Select(sum => (sum.Key, sum.Value));
@@ -86,5 +97,6 @@ async Task MeasureRestAsync(TimeSpan rest)
     {
         table.Add("idle, % of a core", cluster, 100 * (cluster.Cpu - cpu) / rest, "F1");
         table.Add("MiB, largest node", cluster, cluster.Memory >> 20);
+        table.Add("MiB before any call", cluster, firstMemory[cluster] >> 20);
     }
 }

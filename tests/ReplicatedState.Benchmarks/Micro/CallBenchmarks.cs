@@ -5,6 +5,9 @@ namespace ReplicatedState.Benchmarks;
 /// <summary>The generated client in the process of a single node, with metrics on and the log in memory. One caller.</summary>
 public class CallBenchmarks
 {
+    /// <summary>Reads are awaited in a loop, because the harness's own wait for a task would be a good part of their time.</summary>
+    private const int Reads = 100;
+
     private readonly byte[] _value = new byte[256];
     private DirectoryInfo _directory = null!;
     private WebApplication _node = null!;
@@ -32,11 +35,11 @@ public class CallBenchmarks
     [Benchmark]
     public ValueTask Command() => _kv.PutAsync(MachineBenchmarks.Key, _value);
 
-    [Benchmark]
-    public ValueTask<byte[]?> LocalRead() => _kv.GetAsync(MachineBenchmarks.Key, ReadConsistency.Local);
+    [Benchmark(OperationsPerInvoke = Reads)]
+    public Task LocalRead() => ReadAsync(ReadConsistency.Local);
 
-    [Benchmark]
-    public ValueTask<byte[]?> LeasedRead() => _kv.GetAsync(MachineBenchmarks.Key, ReadConsistency.Lease);
+    [Benchmark(OperationsPerInvoke = Reads)]
+    public Task LeasedRead() => ReadAsync(ReadConsistency.Lease);
 
     [GlobalCleanup]
     public async Task StopAsync()
@@ -44,5 +47,11 @@ public class CallBenchmarks
         await _node.StopAsync();
         await _node.DisposeAsync();
         _directory.Delete(recursive: true);
+    }
+
+    private async Task ReadAsync(ReadConsistency consistency)
+    {
+        for (int i = 0; i < Reads; i++)
+            await _kv.GetAsync(MachineBenchmarks.Key, consistency);
     }
 }
