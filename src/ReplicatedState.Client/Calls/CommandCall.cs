@@ -23,6 +23,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     protected override PreferredEndpoint Preferred => route.Leader;
 
+    protected override LeaderWait LeaderWait => route.LeaderWait;
+
     /// <summary>Starts a call with an encoded command. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded command.</param>
     /// <param name="key">The idempotency key, which replaces the session; empty for none.</param>
@@ -80,6 +82,12 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         ? new CommandOutcomeUnknownException(
             $"The command was sent and may have been executed. The call ended with: {refusal.Message}", refusal)
         : refusal;
+
+    protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        base.NoteResult(reply, endpoint);
+        route.LeaderWait.End();
+    }
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken) =>
         _slot = await route.Sessions.TakeAsync(cancellationToken).ConfigureAwait(false);

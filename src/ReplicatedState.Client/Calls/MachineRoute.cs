@@ -15,6 +15,7 @@ internal sealed class MachineRoute
         Nearest = new PreferredEndpoint(environment.Directory);
         Watched = new PreferredEndpoint(environment.Directory);
         LeaderSearch = new LeaderSearch(machine, Leader, environment.Directory);
+        LeaderWait = new LeaderWait(environment.Options.TimeProvider);
         Sessions = new SessionPool(OpenSessionAsync);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
@@ -28,6 +29,9 @@ internal sealed class MachineRoute
 
     /// <summary>Finds another leader while the known one is silent.</summary>
     public LeaderSearch LeaderSearch { get; }
+
+    /// <summary>Where calls wait for a leader between their attempts.</summary>
+    public LeaderWait LeaderWait { get; }
 
     /// <summary>The node for queries that any node may answer from its own state.</summary>
     public PreferredEndpoint Nearest { get; }

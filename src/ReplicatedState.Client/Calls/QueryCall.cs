@@ -31,6 +31,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     protected override PreferredEndpoint Preferred =>
         _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease ? route.Leader : route.Nearest;
 
+    protected override LeaderWait LeaderWait => route.LeaderWait;
+
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>
     /// <param name="consistency">The query's consistency.</param>

@@ -16,6 +16,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private ConsensusException? _lastRefusal;
     private int _halted;
     private int _overloaded;
+    private bool _lacksLeader;
+    private bool _wasWoken;
     private long _startedAt = environment.Options.TimeProvider.GetTimestamp();
 
     /// <summary>Records the state that the call has seen; null if it isn't needed.</summary>
@@ -47,6 +49,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>The preferred node of the call.</summary>
     protected abstract PreferredEndpoint Preferred { get; }
 
+    /// <summary>Where the call waits while it finds no leader; null if it needs none.</summary>
+    protected virtual LeaderWait? LeaderWait => null;
+
     /// <summary>Restarts the measurement of the call's duration.</summary>
     protected void Restart() => _startedAt = Environment.Options.TimeProvider.GetTimestamp();
 
@@ -72,6 +77,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
         }
 
         return Evaluate(reply, endpoint);
+    }
+
+    /// <summary>Waits for the next attempt. Only one wait ends early: a call that fails where others succeed has to back off.</summary>
+    public async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        if (delay > TimeSpan.Zero && _lacksLeader && !_wasWoken && LeaderWait is { } wait)
+            _wasWoken = await wait.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
+        else
+            await Task.Delay(delay, Environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
@@ -118,6 +132,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public AttemptOutcome Evaluate(in EndpointReply reply, IClientEndpoint endpoint)
     {
         int nodes = Environment.Directory.Count;
+        _lacksLeader = reply.Delivery != Delivery.Answered
+            || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
         if (reply.Delivery != Delivery.Answered)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
@@ -197,7 +213,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         return new NotLeaderException($"{redirect.Message} {cause}", redirect.LeaderName, address);
     }
 
-    private void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
+    protected virtual void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         Seen?.Note(reply);
         AnsweredBy = endpoint;

@@ -18,7 +18,7 @@ internal sealed class RetryLoop : IDisposable
         {
             MaxRetryAttempts = int.MaxValue,
             ShouldHandle = static args => new(args.Outcome is { Exception: null, Result.RetryAfter: not null }),
-            DelayGenerator = static args => new(args.Outcome.Result.RetryAfter),
+            Delay = TimeSpan.Zero, // the call waits itself, because Polly's delay can't end early
         })
         .Build();
 
@@ -38,16 +38,17 @@ internal sealed class RetryLoop : IDisposable
                 static async (context, state) =>
                 {
                     // The first attempt was made before; this passes its outcome to Polly.
-                    if (state.First is { } first)
+                    if (!state.HasBegun)
                     {
-                        state.First = null;
-                        return Outcome.FromResult(first);
+                        state.HasBegun = true;
+                        return Outcome.FromResult(state.Last);
                     }
 
                     try
                     {
-                        return Outcome.FromResult(
-                            await state.Call.AttemptAsync(context.CancellationToken).ConfigureAwait(context.ContinueOnCapturedContext));
+                        await state.Call.WaitAsync(state.Last.RetryAfter!.Value, context.CancellationToken).ConfigureAwait(false);
+                        state.Last = await state.Call.AttemptAsync(context.CancellationToken).ConfigureAwait(false);
+                        return Outcome.FromResult(state.Last);
                     }
                     catch (Exception e)
                     {
@@ -55,7 +56,7 @@ internal sealed class RetryLoop : IDisposable
                     }
                 },
                 context,
-                new Run(call) { First = first }).ConfigureAwait(false);
+                new Run(call) { Last = first }).ConfigureAwait(false);
             return outcome.Exception switch
             {
                 null => outcome.Result,
@@ -98,6 +99,8 @@ internal sealed class RetryLoop : IDisposable
     {
         public RetriedCall Call { get; } = call;
 
-        public AttemptOutcome? First { get; set; }
+        public bool HasBegun { get; set; }
+
+        public AttemptOutcome Last { get; set; }
     }
 }

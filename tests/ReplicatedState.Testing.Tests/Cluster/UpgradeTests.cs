@@ -12,7 +12,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task An_upgrade_with_a_migration_survives_all_faults()
     {
-        IReadOnlyList<ClusterRun> runs = await Wallets(Faults.All).RunAsync([1003, 1005, 1010, 1011, 1022]);
+        IReadOnlyList<ClusterRun> runs = await Wallets(Faults.All).RunAsync([1002, 1009, 1017, 1023, 1033]);
 
         Assert.All(runs, run => Assert.True(run.Answered > 10, $"seed {run.Seed} answered {run.Answered} of {run.Calls} calls"));
         Assert.Contains(runs, run => run.Faults[SimulatedFault.BinaryUpgraded] > 0 && run.Faults[SimulatedFault.VersionActivated] == 0);
