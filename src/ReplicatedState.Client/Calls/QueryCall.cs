@@ -56,7 +56,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     {
         TimeSpan remaining = _wasSent ? Remaining : Lifetime; // the first attempt follows at once, and needn't read the clock
         _wasSent = true;
-        return endpoint.SendAsync(
+        ValueTask<EndpointReply> reply = endpoint.SendAsync(
             new ClientRequest
             {
                 Kind = ClientCallKind.Query,
@@ -67,7 +67,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
                 Payload = _request!.Written,
                 Timeout = Min(Environment.Options.AttemptTimeout, remaining),
             },
-            cancellationToken);
+            InPages && !cancellationToken.IsCancellationRequested ? CancellationToken.None : cancellationToken);
+        return InPages ? RemoteResult.AwaitFirstPageAsync(Environment, endpoint, reply.AsTask(), cancellationToken) : reply;
     }
 
     public override ConsensusException End(ConsensusException refusal)

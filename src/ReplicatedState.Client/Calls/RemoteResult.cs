@@ -10,6 +10,31 @@ internal sealed class RemoteResult(CallEnvironment environment, IClientEndpoint 
     private uint _page;
     private long _delivered;
 
+    /// <summary>
+    /// Waits for the reply to a paged query. If the caller cancels, the reply is still awaited, because it names the result to release.
+    /// </summary>
+    public static async ValueTask<EndpointReply> AwaitFirstPageAsync(
+        CallEnvironment environment, IClientEndpoint node, Task<EndpointReply> reply, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await reply.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            _ = ReleaseAsync();
+            throw;
+        }
+
+        async Task ReleaseAsync()
+        {
+            EndpointReply unwanted = await reply.ConfigureAwait(false);
+            unwanted.Body.Dispose();
+            if (unwanted.Cursor != 0)
+                new RemoteResult(environment, node, unwanted.Cursor).Dispose();
+        }
+    }
+
     /// <summary>Counts the items of a page that is about to be consumed, and starts to fetch the next page.</summary>
     public void Begin(in EndpointReply page, CancellationToken cancellationToken)
     {

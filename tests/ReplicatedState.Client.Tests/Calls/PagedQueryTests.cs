@@ -146,6 +146,24 @@ public sealed class PagedQueryTests
     }
 
     [Fact]
+    public async Task A_result_is_released_if_its_first_page_arrives_after_the_caller_has_cancelled()
+    {
+        var late = new TaskCompletionSource<EndpointReply>();
+        var cluster = new ScriptedCluster(sent => sent.Kind == ClientCallKind.Query ? late.Task : Task.FromResult(Reply.Ok()));
+        await using var client = new TestClient(cluster);
+        using var source = new CancellationTokenSource();
+        await using IAsyncEnumerator<ReplyBuffer> pages = Query(client, source.Token).GetAsyncEnumerator();
+        ValueTask<bool> first = pages.MoveNextAsync();
+        await source.CancelAsync();
+        Assert.Equal(source.Token, (await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await first)).CancellationToken);
+
+        late.SetResult(Page(0, isLast: false));
+
+        await TestClient.UntilAsync(() => Pages(cluster).Length > 0);
+        Assert.Equal([("a:1", Cursor, 0u)], Pages(cluster));
+    }
+
+    [Fact]
     public async Task A_malformed_page_is_an_invalid_reply()
     {
         var cluster = new ScriptedCluster(sent => sent.Page == 1 ? Reply.Ok("no array") with { Cursor = Cursor } : Page(0, isLast: false));
