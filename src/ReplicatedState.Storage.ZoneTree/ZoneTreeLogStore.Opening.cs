@@ -97,6 +97,8 @@ public sealed partial class ZoneTreeLogStore
         // These caches count values, not bytes, and an entry is seldom read twice.
         tree.DiskSegmentOptions.ValueCacheSize = 0;
         tree.DiskSegmentOptions.MaterializedEntryCacheSize = 0;
+        // So does the read-ahead. With one value, a reader in sequence still needs no search.
+        tree.DiskSegmentOptions.SearchHintPrefetchSize = 1;
     }
 
     /// <summary>Reads the store's own rows: the groups, and where their logs begin.</summary>

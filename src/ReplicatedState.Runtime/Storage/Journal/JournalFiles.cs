@@ -5,9 +5,6 @@ namespace ReplicatedState.Runtime.Storage;
 /// <summary>The segments in a directory, and those of them that make up the journal.</summary>
 internal sealed class JournalFiles
 {
-    /// <summary>The start of a segment is seldom longer than this.</summary>
-    private const long StartBytesMax = 1024 * 1024;
-
     private readonly IDisk _disk;
     private readonly string _directory;
     private readonly SortedDictionary<ulong, SegmentStart?> _starts = [];
@@ -26,12 +23,8 @@ internal sealed class JournalFiles
                 continue;
             if (!JournalSegment.TryParseName(name, out ulong number))
                 throw Foreign(name);
-            _starts.Add(
-                number,
-                SegmentStart.TryRead(Read(number, StartBytesMax), number, out SegmentStart start)
-                    || SegmentStart.TryRead(Read(number, long.MaxValue), number, out start)
-                    ? start
-                    : null);
+            using IStorageFile file = Open(number);
+            _starts.Add(number, SegmentStart.TryRead(new SegmentReader(file, number), out SegmentStart start) ? start : null);
         }
 
         FindChain();
@@ -51,26 +44,6 @@ internal sealed class JournalFiles
 
     public IStorageFile Open(ulong number) => _disk.Open(PathOf(number), FileOpenMode.Existing);
 
-    public byte[] ReadAll(ulong number) => Read(number, long.MaxValue);
-
-    /// <summary>
-    /// The offset at which a batch begins, at or after the given one; −1 if there is none. A batch is recognised without what is before it.
-    /// </summary>
-    public static long FindBatch(ReadOnlySpan<byte> segment, ulong number, long from)
-    {
-        for (long offset = from & -JournalRecord.Alignment;
-            offset + JournalRecord.HeaderBytes <= segment.Length;
-            offset += JournalRecord.Alignment)
-        {
-            if (offset >= from
-                && JournalRecord.TryRead(segment[(int)offset..], number, offset, 0, out JournalRecord record, out _)
-                && record.Type == JournalRecordType.Batch)
-                return offset;
-        }
-
-        return -1;
-    }
-
     public StorageFailedException Damaged(ulong number, long offset, string what) => Refusal(
         _directory, string.Create(CultureInfo.InvariantCulture, $"{PathOf(number)} at offset {offset}: {what}"));
 
@@ -78,14 +51,6 @@ internal sealed class JournalFiles
         $"The log in {directory} is damaged in a part that was already durable: {what}. The node may have lost votes or "
         + "entries that it acknowledged, so it doesn't start. Empty its data directory and let it join again as a new member. "
         + "Restore the directory from a backup only if the cluster has no other node.");
-
-    private byte[] Read(ulong number, long bytesMax)
-    {
-        using IStorageFile file = Open(number);
-        byte[] bytes = GC.AllocateUninitializedArray<byte>(checked((int)Math.Min(bytesMax, file.Length)));
-        int count = file.Read(0, bytes);
-        return count == bytes.Length ? bytes : bytes[..count];
-    }
 
     /// <summary>
     /// Follows the chain backwards from the newest segment with a complete start. Newer segments, whose start isn't complete, are the torn
@@ -102,7 +67,8 @@ internal sealed class JournalFiles
                 break;
             }
 
-            if (FindBatch(ReadAll(number), number, 0) is var batch and >= 0)
+            using IStorageFile file = Open(number);
+            if (new SegmentReader(file, number).FindBatch(0) is var batch and >= 0)
                 throw Damaged(number, 0, $"the segment's start isn't whole, although a batch at offset {batch} follows it");
         }
 

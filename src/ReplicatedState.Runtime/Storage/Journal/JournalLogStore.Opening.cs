@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Storage;
 // The checks before any stored data is used. A refusal says what is wrong and what to do; nothing is repaired silently.
 public sealed partial class JournalLogStore
 {
-    /// <summary>The largest size of a segment, because it is read in one piece when the store is opened.</summary>
+    /// <summary>The largest size of a segment, because earlier releases read it in one piece.</summary>
     private const long SegmentBytesMax = 1024 * 1024 * 1024;
 
     private JournalLogStore(IDisk disk, string directory, JournalLogStoreOptions options)
@@ -60,9 +60,8 @@ public sealed partial class JournalLogStore
         ulong number = files.Highest + 1;
         // The oldest segment may be the one that this new one replaces.
         ulong oldest = _segments.Find(segment => segment.Number >= recovery.Oldest)?.Number ?? number;
-        BeginSegment(number, recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatch.Count });
-        foreach ((JournalRecord record, byte[] payload) in recovery.LastBatch)
-            recovery.Apply(record, payload, _writer.Append(record, payload));
+        BeginSegment(number, recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatchRecords });
+        recovery.CopyLastBatch(_writer);
         foreach (JournalGroup log in _groups.Values)
         {
             if (log.Contradiction() is { } contradiction)

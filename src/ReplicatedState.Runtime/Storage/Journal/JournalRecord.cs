@@ -35,6 +35,11 @@ internal readonly record struct JournalRecord(
 
     public static int SizeOf(int payloadBytes) => (HeaderBytes + payloadBytes + Alignment - 1) & -Alignment;
 
+    /// <summary>The size that a header states for its record, before anything is checked; 0 if the bytes are no header.</summary>
+    public static long StatedSize(ReadOnlySpan<byte> header) => header.Length < HeaderBytes || header[8] != Version
+        ? 0
+        : (HeaderBytes + (long)BinaryPrimitives.ReadUInt32LittleEndian(header[4..]) + Alignment - 1) & -Alignment;
+
     /// <summary>Writes header, payload and checksum.</summary>
     /// <returns>The checksum.</returns>
     public uint Write(Span<byte> into, ReadOnlySpan<byte> payload, ulong segment, long offset, uint batch)
@@ -61,13 +66,11 @@ internal readonly record struct JournalRecord(
     {
         record = default;
         checksum = 0;
-        if (from.Length < HeaderBytes || from[8] != Version)
-            return false;
-        uint payloadBytes = BinaryPrimitives.ReadUInt32LittleEndian(from[4..]);
-        if (payloadBytes > from.Length - HeaderBytes || SizeOf((int)payloadBytes) > from.Length)
+        long size = StatedSize(from);
+        if (size == 0 || size > from.Length)
             return false;
         checksum = BinaryPrimitives.ReadUInt32LittleEndian(from);
-        if (checksum != Checksum(from[..SizeOf((int)payloadBytes)], segment, offset, batch))
+        if (checksum != Checksum(from[..(int)size], segment, offset, batch))
             return false;
         record = new JournalRecord(
             (JournalRecordType)from[9],
@@ -76,7 +79,7 @@ internal readonly record struct JournalRecord(
             BinaryPrimitives.ReadUInt64LittleEndian(from[16..]),
             BinaryPrimitives.ReadUInt64LittleEndian(from[24..]),
             BinaryPrimitives.ReadInt64LittleEndian(from[32..]),
-            (int)payloadBytes);
+            BinaryPrimitives.ReadInt32LittleEndian(from[4..]));
         return true;
     }
 

@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// </summary>
 internal sealed class JournalRecovery(string directory, JournalFiles files, SortedDictionary<GroupId, JournalGroup> groups)
 {
-    private readonly List<(JournalRecord Record, byte[] Payload)> _last = [];
+    private readonly List<(long Offset, uint Batch)> _last = [];
 
     /// <summary>The segments that were read, in their order. The last one is left out if it consists only of the last batch.</summary>
     public List<JournalSegment> Segments { get; } = [];
@@ -19,12 +19,12 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
     public ulong Oldest { get; private set; } = 1;
 
     /// <summary>
-    /// How the new segment continues from what was read, without the last batch, whose records are in <see cref="LastBatch"/>.
+    /// How the new segment continues from what was read, without the last batch, which <see cref="CopyLastBatch"/> writes again.
     /// </summary>
     public SegmentStart GoOn { get; private set; }
 
-    /// <summary>The records of the last batch, which may or may not have been synced.</summary>
-    public IReadOnlyList<(JournalRecord Record, byte[] Payload)> LastBatch => _last;
+    /// <summary>The number of records of the last batch, which may or may not have been synced.</summary>
+    public int LastBatchRecords => _last.Count;
 
     /// <exception cref="StorageFailedException">Something that was synced is damaged or inconsistent.</exception>
     public void Read()
@@ -47,8 +47,25 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
                 $"{files.PathOf(files.Chain[0].Start.Previous)} is missing or its start is damaged, although the segment is still needed");
     }
 
+    /// <summary>Appends the last batch to the new segment. It is read again: where writes aren't synced, it can be very large.</summary>
+    public void CopyLastBatch(JournalWriter writer)
+    {
+        if (_last.Count == 0)
+            return;
+        ulong number = files.Chain[^1].Number;
+        using IStorageFile file = files.Open(number);
+        var reader = new SegmentReader(file, number);
+        foreach ((long offset, uint batch) in _last)
+        {
+            if (!reader.TryRead(offset, batch, out JournalRecord record, out _))
+                throw Changed(file);
+            ReadOnlySpan<byte> payload = reader.PayloadOf(record, offset);
+            Apply(record, payload, writer.Append(record, payload));
+        }
+    }
+
     /// <summary>Applies a record at its present position.</summary>
-    public void Apply(in JournalRecord record, ReadOnlySpan<byte> payload, in EntryPlace place)
+    private void Apply(in JournalRecord record, ReadOnlySpan<byte> payload, in EntryPlace place)
     {
         if (!groups.TryGetValue(record.Group, out JournalGroup? log))
             groups.Add(record.Group, log = new JournalGroup(record.Group));
@@ -68,9 +85,7 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
 
     private void ReadSealed(JournalSegment segment, in SegmentStart next, bool isFirst)
     {
-        byte[] bytes = files.ReadAll(segment.Number);
-        long damage = ReadRecords(
-            segment, bytes.AsSpan(0, (int)Math.Min(bytes.Length, next.PreviousEnd)), isFirst, lastBatch: long.MaxValue);
+        long damage = ReadRecords(segment, next.PreviousEnd, isFirst, lastBatch: long.MaxValue);
         if (damage < next.PreviousEnd)
             throw files.Damaged(segment.Number, damage, "there is no valid record");
         if (segment.LastChecksum != next.PreviousChecksum)
@@ -79,11 +94,12 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
 
     private void ReadNewest(JournalSegment segment, in SegmentStart start, bool isFirst)
     {
-        byte[] bytes = files.ReadAll(segment.Number);
-        (long lastBatch, long end) = FindLastBatch(segment.Number, bytes);
-        if (JournalFiles.FindBatch(bytes, segment.Number, end) is var batch and >= 0)
+        var reader = new SegmentReader(segment.File, segment.Number);
+        (long lastBatch, long end) = FindLastBatch(reader);
+        if (reader.FindBatch(end) is var batch and >= 0)
             throw files.Damaged(segment.Number, end, $"there is no valid record, although a batch at offset {batch} follows");
-        ReadRecords(segment, bytes.AsSpan(0, (int)end), isFirst, lastBatch);
+        if (ReadRecords(segment, end, isFirst, lastBatch) < end)
+            throw Changed(segment.File);
         if (lastBatch > 0)
         {
             GoOn = new SegmentStart(segment.Number, segment.End, segment.LastChecksum, 0, 0);
@@ -97,13 +113,13 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
     }
 
     /// <summary>Where the last batch begins, and where its last intact record ends.</summary>
-    private static (long LastBatch, long End) FindLastBatch(ulong number, byte[] bytes)
+    private static (long LastBatch, long End) FindLastBatch(SegmentReader reader)
     {
         long lastBatch = 0;
         long offset = 0;
         uint batch = 0;
         uint before = 0;
-        while (JournalRecord.TryRead(bytes.AsSpan((int)offset), number, offset, batch, out JournalRecord record, out uint checksum))
+        while (reader.TryRead(offset, batch, out JournalRecord record, out uint checksum))
         {
             if (record.Type == JournalRecordType.Batch)
             {
@@ -122,17 +138,18 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
     }
 
     /// <summary>
-    /// Reads records up to the end of the bytes, or to the first invalid one. The records from the last batch on are collected separately.
+    /// Reads records up to an offset, or to the first invalid one. The records from the last batch on are collected separately.
     /// </summary>
     /// <returns>Where it stopped.</returns>
-    private long ReadRecords(JournalSegment segment, ReadOnlySpan<byte> bytes, bool isFirst, long lastBatch)
+    private long ReadRecords(JournalSegment segment, long end, bool isFirst, long lastBatch)
     {
+        var reader = new SegmentReader(segment.File, segment.Number, end);
         long offset = 0;
         uint batch = 0;
         bool isLast = lastBatch == 0;
-        while (JournalRecord.TryRead(bytes[(int)offset..], segment.Number, offset, batch, out JournalRecord record, out uint checksum))
+        while (reader.TryRead(offset, batch, out JournalRecord record, out uint checksum))
         {
-            ReadOnlySpan<byte> payload = record.PayloadIn(bytes[(int)offset..]);
+            ReadOnlySpan<byte> payload = reader.PayloadOf(record, offset);
             isLast |= offset == lastBatch;
             switch (record.Type)
             {
@@ -149,7 +166,7 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
                     break;
                 default:
                     if (isLast)
-                        _last.Add((record, payload.ToArray()));
+                        _last.Add((offset, batch));
                     else
                         Apply(record, payload, new EntryPlace(segment, offset, record.SizeBytes, batch, record.Term));
                     break;
@@ -179,6 +196,10 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
             throw files.Damaged(segment.Number, offset, error.Message);
         }
     }
+
+    /// <summary>After a failed sync, the cache can show data once that the disk doesn't have. The next start finds a torn end.</summary>
+    private static StorageFailedException Changed(IStorageFile file) =>
+        new($"{file.Path} changed while it was read. Check the disk, then start the node again.");
 
     private static string? Append(JournalGroup log, in JournalRecord record, in EntryPlace place)
     {

@@ -26,23 +26,22 @@ internal readonly record struct SegmentStart(ulong Previous, long PreviousEnd, u
     }
 
     /// <summary>Reads the start of a segment; false if it, or a record that belongs to it, isn't intact.</summary>
-    public static bool TryRead(ReadOnlySpan<byte> segment, ulong number, out SegmentStart start)
+    public static bool TryRead(SegmentReader segment, out SegmentStart start)
     {
         start = default;
-        if (!JournalRecord.TryRead(segment, number, 0, 0, out JournalRecord record, out uint batch)
-            || record.Type != JournalRecordType.SegmentStart)
+        if (!segment.TryRead(0, 0, out JournalRecord record, out uint batch) || record.Type != JournalRecordType.SegmentStart)
             return false;
-        ReadOnlySpan<byte> payload = record.PayloadIn(segment);
+        ReadOnlySpan<byte> payload = segment.PayloadOf(record, 0);
         start = new SegmentStart(
             record.Index,
             (long)record.Term,
             BinaryPrimitives.ReadUInt32LittleEndian(payload[8..]),
             BinaryPrimitives.ReadUInt64LittleEndian(payload),
             BinaryPrimitives.ReadInt32LittleEndian(payload[12..]));
-        int offset = record.SizeBytes;
+        long offset = record.SizeBytes;
         for (int i = 0; i < start.Records; i++)
         {
-            if (!JournalRecord.TryRead(segment[offset..], number, offset, batch, out record, out _))
+            if (!segment.TryRead(offset, batch, out record, out _))
                 return false;
             offset += record.SizeBytes;
         }
