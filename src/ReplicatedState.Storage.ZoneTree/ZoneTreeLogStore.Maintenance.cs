@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using ZoneTree;
 using ZoneTree.Core;
+using ZoneTree.Options;
 
 namespace ReplicatedState.Storage.ZoneTree;
 
@@ -9,6 +10,12 @@ namespace ReplicatedState.Storage.ZoneTree;
 public sealed partial class ZoneTreeLogStore
 {
     private const int SlowdownMs = 20;
+
+    /// <summary>Below the large object heap, which only a full collection frees.</summary>
+    private const int MergedBlockBytesMin = 64 * 1024;
+
+    private readonly DiskSegmentOptions _merged;
+    private int _rowBytesMax;
     private long _readBytes;
     private long _segmentBytes;
     private long _frozenBytes;
@@ -87,6 +94,8 @@ public sealed partial class ZoneTreeLogStore
         foreach (GroupLog log in _groups.Values)
             log.CompactedEntries = 0;
         _mergingBytes = _frozenBytes;
+        // To read a row, ZoneTree copies its rest again for every block that it spans. Each file records its own block size.
+        _merged.CompressionBlockSize = Math.Max(MergedBlockBytesMin, _rowBytesMax / 2);
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
         if (!_options.MergeOnOwnThread)

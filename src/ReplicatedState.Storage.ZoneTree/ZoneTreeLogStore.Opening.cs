@@ -21,7 +21,7 @@ public sealed partial class ZoneTreeLogStore
         _prefixes = new Prefixes();
         _files = new DiskFileStreamProvider(disk, directory, failure, options);
         _files.RewriteJournal();
-        _tree = new ZoneTreeFactory<long, byte[]>(_files)
+        ZoneTreeFactory<long, byte[]> factory = new ZoneTreeFactory<long, byte[]>(_files)
             .SetLogger(logger)
             .SetComparer(new Int64ComparerAscending())
             .SetKeySerializer(new LogKeySerializer())
@@ -30,8 +30,9 @@ public sealed partial class ZoneTreeLogStore
             .SetIsRangeDeletedDelegate(_prefixes.IsRangeDeleted)
             .SetMarkValueDeletedDelegate((ref byte[] value) => value = LogRecord.Deleted)
             .SetDataDirectory(directory)
-            .Configure(tree => Configure(tree, options))
-            .OpenOrCreate();
+            .Configure(tree => Configure(tree, options));
+        _tree = factory.OpenOrCreate();
+        _merged = factory.Options.DiskSegmentOptions;
         _tree.Maintenance.OnMergeOperationEnded += OnMergeEnded;
     }
 
@@ -92,8 +93,7 @@ public sealed partial class ZoneTreeLogStore
         tree.WriteAheadLogOptions.SyncCompressedModeOptions.EnableTailWriterJob = false;
         tree.DiskSegmentOptions.CompressionMethod = CompressionMethod.None;
         tree.DiskSegmentOptions.CompressionLevel = 0;
-        // Below the large object heap, which only a full collection frees. Each file records its own block size.
-        tree.DiskSegmentOptions.CompressionBlockSize = 64 * 1024;
+        tree.DiskSegmentOptions.CompressionBlockSize = MergedBlockBytesMin;
         // These caches count values, not bytes, and an entry is seldom read twice.
         tree.DiskSegmentOptions.ValueCacheSize = 0;
         tree.DiskSegmentOptions.MaterializedEntryCacheSize = 0;
@@ -162,7 +162,7 @@ public sealed partial class ZoneTreeLogStore
                 throw Contradiction(log, $"entry {index} is of term {entryTerm}, after one of term {term}");
             term = entryTerm;
             log.LastIndex = index;
-            _segmentBytes += iterator.CurrentValue.Length + RowOverheadBytes;
+            CountRow(iterator.CurrentValue);
         }
 
         if (log.HardState.Term < term)

@@ -81,6 +81,12 @@ public sealed partial class ZoneTreeLogStore
     private void Put(long key, byte[] record)
     {
         _tree.Upsert(key, record);
+        CountRow(record);
+    }
+
+    private void CountRow(byte[] record)
+    {
         _segmentBytes += record.Length + RowOverheadBytes;
+        _rowBytesMax = Math.Max(_rowBytesMax, record.Length);
     }
 }

@@ -58,6 +58,30 @@ public sealed class LargeEntryMemoryTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Reading_a_merged_entry_of_megabytes_copies_it_only_a_few_times(bool mergesOnOpen)
+    {
+        string text = new('a', 4_000_000);
+        var options = new ZoneTreeLogStoreOptions { SegmentBytes = 1, FrozenBytesMax = 1, MergeOnOwnThread = false, MergeOnOpen = true };
+        using (ZoneTreeLogStore written = ZoneTreeLogStore.Open(LocalDisk.ForThisSystem(), _directory, options))
+        {
+            written.Write(Group, Append(Entry(1, 1), Entry(2, 1, text), Entry(3, 1)).With(new HardState(1, default, 0)));
+            written.Sync();
+            if (!mergesOnOpen)
+                written.Maintain();
+        }
+
+        using ZoneTreeLogStore store =
+            ZoneTreeLogStore.Open(LocalDisk.ForThisSystem(), _directory, options with { MergeOnOpen = mergesOnOpen });
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Entry entry = Read(store, 2);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, text.Length, 8 * text.Length);
+        Assert.Equal(text, entry.Text());
+    }
+
     private static string TextOf(int index) => new((char)('a' + (index % 26)), EntryBytes + index);
 
     private static void Write(ILogStore store, bool syncsEach)
