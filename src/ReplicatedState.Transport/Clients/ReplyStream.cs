@@ -14,7 +14,7 @@ namespace ReplicatedState.Transport.Clients;
 /// </param>
 /// <remarks>
 /// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
-/// its stream is closed. This, and a limit of bytes for queries, bounds the memory that replies take.
+/// its stream is closed. This, and a limit of bytes for reads, bounds the memory that replies take.
 /// </remarks>
 internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null)
 {
@@ -53,7 +53,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         }
     }
 
-    /// <summary>Queues a query's reply. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
+    /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
         if (reply.Body.Length > SmallReplyMax && IsFull)

@@ -40,7 +40,7 @@ internal sealed class StreamCall : ClientCall
 
     protected override void Answer(in NodeReply reply)
     {
-        if (Kind == RequestKind.Query && reply.Cursor == 0)
+        if (Kind is RequestKind.Query or RequestKind.Watch && reply.Cursor == 0)
             Replies!.WriteRepeatable(Id, reply);
         else
             Replies!.Write(Id, reply);

@@ -26,6 +26,23 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public void A_large_event_reaches_many_watches_over_several_turns()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        string text = new('a', 100_000);
+        EventPosition now = Position(cluster, cluster.Leader.Group()!.Applied + 1);
+        TestCall[] watches = [.. Enumerable.Range(0, 400).Select(_ => cluster.Leader.Watch(Tally.TextEvent, now))];
+        cluster.RunFor(200);
+
+        cluster.Leader.Command(Tally.Emit(text));
+        cluster.RunUntil(() => watches.Any(watch => watch.IsComplete));
+
+        Assert.InRange(watches.Count(watch => watch.IsComplete), 1, 200);
+        cluster.RunUntil(() => watches.All(watch => watch.IsComplete), withinMs: 500);
+        Assert.All(watches, watch => Assert.Equal([text + "0"], watch.Events.Texts));
+    }
+
+    [Fact]
     public void Earlier_events_are_returned_at_once()
     {
         TestCluster cluster = TestCluster.Formed(3);

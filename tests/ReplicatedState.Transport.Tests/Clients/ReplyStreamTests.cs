@@ -1,5 +1,6 @@
 using Grpc.Core;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
@@ -32,14 +33,19 @@ public sealed class ReplyStreamTests
         Assert.Equal(1, network.Writes);
     }
 
-    [Fact]
-    public void Large_results_for_a_slow_client_are_refused_beyond_32_MiB_but_never_those_of_commands()
+    [Theory]
+    [InlineData(RequestKind.Query)]
+    [InlineData(RequestKind.Watch)]
+    public void Large_results_for_a_slow_client_are_refused_beyond_32_MiB_but_never_those_of_commands(RequestKind read)
     {
         var replies = new ReplyStream(unansweredMax: 1000);
         byte[] result = new byte[1024 * 1024];
-        for (ulong id = 0; id < 100; id++)
-            replies.WriteRepeatable(id, new NodeReply { Body = result });
-        replies.Write(100, new NodeReply { Body = result });
+        foreach (RequestKind kind in Enumerable.Repeat(read, 100).Append(RequestKind.Command))
+        {
+            StreamCall call = StreamCall.Read(default, new PayloadSlab([]), 0);
+            (call.Kind, call.Replies, call.ReplySizeMax) = (kind, replies, int.MaxValue);
+            call.Complete(new NodeReply { Body = result });
+        }
 
         (int large, int all) = (0, 0);
         while (replies.Take() is { } message)

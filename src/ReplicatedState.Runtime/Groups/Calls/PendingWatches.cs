@@ -11,6 +11,9 @@ namespace ReplicatedState.Runtime.Groups;
 /// </remarks>
 internal sealed class PendingWatches(Completions completions)
 {
+    /// <summary>Every watch gets its own copy of an event. A turn copies about this much, so that heartbeats needn't wait.</summary>
+    private const long TurnBytesMax = 4 * 1024 * 1024;
+
     private readonly List<PendingWatch> _waiting = [];
     private EventOffset _seen;
 
@@ -32,21 +35,24 @@ internal sealed class PendingWatches(Completions completions)
         _waiting.Add(new PendingWatch(call, eventId, from, untilMs));
     }
 
-    /// <summary>Removes the watches whose event has been emitted, or is no longer kept.</summary>
-    public void TakeReady(GroupMachine machine, List<NodeRequest> into)
+    /// <summary>Ends the watches whose event has been emitted, or is no longer kept. Some may be left for the next turn.</summary>
+    /// <param name="machine">The machine with the events.</param>
+    /// <param name="answer">Completes a watch, and returns the size of the reply.</param>
+    public void AnswerReady(GroupMachine machine, Func<NodeRequest, int> answer)
     {
-        _seen = machine.EventsEnd;
         int kept = 0;
+        long bytes = 0;
         for (int i = 0; i < _waiting.Count; i++)
         {
             PendingWatch watch = _waiting[i];
             EventOffset from = watch.From;
-            if (from < machine.EventsFloor || machine.TryFindEvent(watch.EventId, ref from))
-                into.Add(watch.Call);
+            if (bytes < TurnBytesMax && (from < machine.EventsFloor || machine.TryFindEvent(watch.EventId, ref from)))
+                bytes += answer(watch.Call);
             else
                 _waiting[kept++] = watch with { From = from };
         }
 
+        _seen = bytes < TurnBytesMax ? machine.EventsEnd : default;
         _waiting.RemoveRange(kept, _waiting.Count - kept);
     }
 

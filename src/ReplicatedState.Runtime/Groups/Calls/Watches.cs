@@ -17,6 +17,7 @@ internal sealed class Watches(
     private const int WaitMsMax = 10_000;
 
     private readonly List<NodeRequest> _taken = [];
+    private Func<NodeRequest, int>? _answer;
 
     /// <summary>Answers a watch if its events exist already, or refuses it. False if the shard has to handle it. Any thread.</summary>
     public bool TryAnswerAtOnce(NodeRequest call)
@@ -38,7 +39,7 @@ internal sealed class Watches(
             return true;
         }
 
-        return !watch.From.IsNow && TryAnswer(call, watch, evenWithNothing: false);
+        return !watch.From.IsNow && TryAnswer(call, watch);
     }
 
     /// <summary>Takes an admitted watch that has no event yet.</summary>
@@ -47,19 +48,15 @@ internal sealed class Watches(
         EventRequest watch = EventRequest.Read(call.Payload.Memory);
         if (watch.From.IsNow)
             reads.Add(call, ReadMode.Linearizable); // now is what a linearizable query would see
-        else if (!TryAnswer(call, watch, evenWithNothing: false))
+        else if (!TryAnswer(call, watch))
             pending.Add(call, watch.EventId, watch.From.Offset, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2));
     }
 
     /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent.</summary>
     public void AnswerReady()
     {
-        if (machine.Machine is not { } current || !pending.HasNews(current))
-            return;
-        pending.TakeReady(current, _taken);
-        foreach (NodeRequest call in _taken)
-            Answer(call);
-        _taken.Clear();
+        if (machine.Machine is { } current && pending.HasNews(current))
+            pending.AnswerReady(current, _answer ??= Answer);
     }
 
     /// <summary>
@@ -74,16 +71,18 @@ internal sealed class Watches(
         _taken.Clear();
     }
 
-    /// <summary>Answers a watch with the events that there are, or with none. Any thread.</summary>
-    public void Answer(NodeRequest call) => TryAnswer(call, EventRequest.Read(call.Payload.Memory), evenWithNothing: true);
+    /// <summary>Answers a watch with the events that there are, or with none, and returns the size of the reply. Any thread.</summary>
+    public int Answer(NodeRequest call) => Answer(call, EventRequest.Read(call.Payload.Memory), evenWithNothing: true)!.Value;
 
-    private bool TryAnswer(NodeRequest call, in EventRequest watch, bool evenWithNothing)
+    private bool TryAnswer(NodeRequest call, in EventRequest watch) => Answer(call, watch, evenWithNothing: false) is not null;
+
+    private int? Answer(NodeRequest call, in EventRequest watch, bool evenWithNothing)
     {
         using FrameBuffer body = FrameBuffer.Rent();
         ReplyStatus status = machine.ReadEvents(
             watch, body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty);
         if (status == ReplyStatus.Ok && isEmpty && !evenWithNothing)
-            return false;
+            return null;
         completions.Complete(call, new NodeReply
         {
             Status = status,
@@ -94,7 +93,7 @@ internal sealed class Watches(
                 ? (oldest with { Group = group.Id.Value, Epoch = node.Identity.Epoch }).ToString()
                 : null,
         });
-        return true;
+        return body.Length;
     }
 
     private string? FlawOf(EventPosition position)
