@@ -11,6 +11,9 @@ public sealed partial class JournalLogStore
     /// <inheritdoc/>
     public bool Maintain()
     {
+        // Without storage.sync_writes, no other sync may come, and the segment would grow without end.
+        if (_writer.IsSyncDue)
+            Sync();
         bool dueToDrop;
         lock (_gate)
         {

@@ -24,6 +24,9 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     /// <summary>Whether the next batch belongs in a new segment.</summary>
     public bool IsSegmentDue => !_isBatchOpen && Active.End >= options.SegmentBytes;
 
+    /// <summary>Whether only a sync is missing for a new segment.</summary>
+    public bool IsSyncDue => HasUnsynced && Active.End >= options.SegmentBytes;
+
     /// <summary>Zeros double the bytes that are written. That costs a large batch more than a change of the file's size does.</summary>
     private bool AreBatchesLarge => Math.Max(_unsyncedBytes, _lastSyncedBytes) >= options.GatheredBytesMax / 4;
 
