@@ -21,6 +21,9 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
             call.ReplySizeMax = replySizeMax;
             switch (replies.Admit())
             {
+                case Admission.Submit when call.Kind == RequestKind.Command && replies.RefusesCommands:
+                    call.Refuse(ReplyStatus.Overloaded, ReplyStream.SlowClient);
+                    break;
                 case Admission.Submit:
                     call.Submit(node, caller, clock);
                     break;

@@ -14,10 +14,13 @@ namespace ReplicatedState.Transport.Clients;
 /// </param>
 /// <remarks>
 /// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
-/// its stream is closed. This, and a limit of bytes for reads, bounds the memory that replies take.
+/// its stream is closed. This, and limits of bytes, bound the memory that replies take.
 /// </remarks>
 internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null)
 {
+    /// <summary>Why a call is refused while too many bytes wait.</summary>
+    public const string SlowClient = "The client reads its replies slower than it asks.";
+
     /// <summary>The largest reply that also carries the members' addresses. A larger one might exceed the message size with them.</summary>
     private const int SmallReplyMax = 4096;
     private const long QueuedBytesMax = 32 * 1024 * 1024;
@@ -32,12 +35,15 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
 
-    private bool IsFull
+    /// <summary>A command's result can't be asked for again, so it is never dropped. Further commands are refused instead.</summary>
+    public bool RefusesCommands => QueuedBytes >= 2 * QueuedBytesMax;
+
+    private long QueuedBytes
     {
         get
         {
             lock (_gate)
-                return _outgoing.QueuedBytes >= QueuedBytesMax;
+                return _outgoing.QueuedBytes;
         }
     }
 
@@ -56,8 +62,8 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
-        if (reply.Body.Length > SmallReplyMax && IsFull)
-            Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = "The client reads its replies slower than it asks." });
+        if (reply.Body.Length > SmallReplyMax && QueuedBytes >= QueuedBytesMax)
+            Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = SlowClient });
         else
             Write(id, reply);
     }
