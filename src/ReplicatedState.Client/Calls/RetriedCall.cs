@@ -183,6 +183,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 return Retry(_schedule.AfterDelay());
 
             case ReplyStatus.DeadlineExceeded:
+                // The node didn't get to the call, for example because it lags behind. Another one may.
+                Preferred.Leave(endpoint);
                 return Retry(_schedule.AfterDelay());
 
             case ReplyStatus.OutcomeUnknown:

@@ -5,6 +5,18 @@ namespace ReplicatedState.Client.Tests.Calls;
 /// <summary>When calls are retried, and how they end if retries don't help.</summary>
 public sealed class RetryTests
 {
+    [Fact]
+    public async Task A_query_that_a_lagging_node_could_not_answer_in_time_goes_to_another()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.DeadlineExceeded) : Reply.Ok());
+        await using var client = new TestClient(cluster);
+
+        await client.AdvanceUntilEndAsync(client.QueryAsync("x"));
+        await client.QueryAsync("y");
+
+        Assert.Equal(["a:1", "b:1", "b:1"], cluster.Log.Select(sent => sent.Address));
+    }
+
     [Theory]
     [InlineData(ReplyStatus.NoLeader)]
     [InlineData(ReplyStatus.Overloaded)]
