@@ -135,6 +135,7 @@ internal sealed class GroupParts
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
         Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans);
+        CommitWatch = new CommitWatch(node, group, Core);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
@@ -218,6 +219,8 @@ internal sealed class GroupParts
     public Succession Succession { get; }
 
     public Yielding Yielding { get; }
+
+    public CommitWatch CommitWatch { get; }
 
     public VersionActivation Activation { get; }
 

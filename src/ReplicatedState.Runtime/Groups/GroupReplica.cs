@@ -100,6 +100,7 @@ internal sealed class GroupReplica
         Parts.Capture.RequestIfDue(nowMs);
         Parts.Report.SendIfDue(nowMs);
         Parts.Yielding.Look(nowMs);
+        Parts.CommitWatch.Look(nowMs);
         Parts.Loans.LetIdleWorkerGo(nowMs);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
@@ -264,7 +265,11 @@ internal sealed class GroupReplica
         }
 
         foreach (ConfirmedRead read in effects.Reads)
+        {
             Parts.Reads.OnConfirmed(read);
+            Parts.CatchingUp.OnReadConfirmed(read.Index);
+        }
+
         foreach (ReadContext failed in effects.ReadsFailed)
             Parts.Reads.OnFailed(failed);
         foreach (SnapshotNeed need in effects.SnapshotNeeds)

@@ -119,6 +119,13 @@ internal sealed partial class NodeLog(ILogger logger)
         + "leadership. Look for code that blocks the pool's threads")]
     public partial void ThreadPoolStarved(long waitedMs);
 
+    [LoggerMessage(
+        29,
+        LogLevel.Warning,
+        "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. Check "
+        + "the followers' disks, and whether large packets reach them (MTU). If only this node's links are at fault, stop it")]
+    public partial void CommitStandsStill(GroupId group, string groupName, long waitedMs);
+
     [LoggerMessage(30, LogLevel.Information, "Group {Group} ({GroupName}): members become {Configuration}, with the entry at {Index}")]
     public partial void ConfigurationProposed(GroupId group, string groupName, string configuration, ulong index);
 

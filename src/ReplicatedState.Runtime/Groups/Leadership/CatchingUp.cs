@@ -63,6 +63,9 @@ internal sealed class CatchingUp(long settleMs)
     /// <summary>A leader offers a snapshot. Its heartbeats don't show this lag: they commit only what this log has. Any thread.</summary>
     public void OnSnapshotOffered(ulong index) => Volatile.Write(ref _offered, index);
 
+    /// <summary>A read index is the leader's commit index. It shows the lag of a replica that gets heartbeats but no entries.</summary>
+    public void OnReadConfirmed(ulong index) => Committed = Math.Max(Committed, index);
+
     /// <summary>Compares the commit index with what is applied.</summary>
     public void Look(ulong applied, long nowMs)
     {
