@@ -100,6 +100,10 @@ public sealed class PostgresLogStore : ILogStore
     public void SetSnapshot(GroupId group, SnapshotMeta snapshot) => Change(group, log => log.SetSnapshot(snapshot));
 
     /// <inheritdoc/>
+    /// <remarks>Only a commit takes writes out of this process, so this is a sync.</remarks>
+    public void Flush() => Sync();
+
+    /// <inheritdoc/>
     public void Sync()
     {
         ThrowIfUnusable();
@@ -128,7 +132,7 @@ public sealed class PostgresLogStore : ILogStore
     public bool Maintain()
     {
         ThrowIfUnusable();
-        // Entries that nobody syncs (storage.sync_writes) would otherwise stay in this process.
+        // Entries that nobody syncs would otherwise stay in this process.
         if (_groups.Values.FirstOrDefault(static log => log.PurgeThrough > log.Purged || log.Unsynced.Count > 0) is not { } due)
             return false;
         _changed.Add(due);

@@ -65,6 +65,8 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 
     public void Sync() => Inner.Sync();
 
+    public void Flush() => Inner.Flush();
+
     public void Compact(GroupId group, LogPosition newBase) => Inner.Compact(group, newBase);
 
     public void SetSnapshot(GroupId group, SnapshotMeta snapshot) => Inner.SetSnapshot(group, snapshot);

@@ -173,6 +173,10 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
             _metrics.Sync.Record(_node.Clock.MonotonicUs - beganUs);
             _metrics.SyncBatch.Record(written);
         }
+        else if (!_syncEntries)
+        {
+            _store.Flush();
+        }
 
         Volatile.Write(ref _writingSinceUs, Idle);
         foreach (ref readonly StorageMail mail in batch)

@@ -41,6 +41,23 @@ public sealed class GroupCommitTests
     }
 
     [Fact]
+    public void Without_syncs_a_command_is_answered_only_after_it_has_left_the_process()
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Storage = node.Options.Storage with { SyncWrites = false } };
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        cluster.RunFor(200);
+        (long syncs, long flushes) = (node.Store.Syncs, node.Store.Flushes);
+
+        TestCall call = node.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => call.IsComplete);
+
+        Assert.Equal((syncs, flushes + 1), (node.Store.Syncs, node.Store.Flushes));
+    }
+
+    [Fact]
     public void Maintenance_skips_short_pauses_between_writes_and_follows_the_last_one()
     {
         TestCluster cluster = TestCluster.Formed(1);

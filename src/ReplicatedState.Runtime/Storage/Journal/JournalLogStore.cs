@@ -84,7 +84,7 @@ public sealed partial class JournalLogStore : ILogStore
     }
 
     /// <inheritdoc/>
-    public void Sync()
+    public void Flush()
     {
         lock (_gate)
         {
@@ -100,7 +100,14 @@ public sealed partial class JournalLogStore : ILogStore
                 throw Record(error);
             }
         }
+    }
 
+    /// <inheritdoc/>
+    public void Sync()
+    {
+        Flush();
+        if (!_writer.HasUnsynced)
+            return;
         try
         {
             _writer.SyncData();

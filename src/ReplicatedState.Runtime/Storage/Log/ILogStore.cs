@@ -36,6 +36,14 @@ public interface ILogStore : IDisposable
     void Sync();
 
     /// <summary>
+    /// Makes everything that was written so far survive the end of this process, though not a power failure. Called in place of
+    /// <see cref="Sync"/> where <c>storage.sync_writes</c> is false. A store that keeps no writes in the process needn't implement it.
+    /// </summary>
+    void Flush()
+    {
+    }
+
+    /// <summary>
     /// Compacts the log up to and including the base, which a durable snapshot covers. The space on the disk is freed later.
     /// </summary>
     void Compact(GroupId group, LogPosition newBase);

@@ -23,6 +23,8 @@ internal sealed class KeptLogStore : ILogStore
 
     public long Syncs { get; private set; }
 
+    public long Flushes { get; private set; }
+
     public long Maintenances { get; private set; }
 
     /// <summary>Called before each write.</summary>
@@ -57,6 +59,8 @@ internal sealed class KeptLogStore : ILogStore
         else
             _torn ??= operation.HardState is { } hardState ? hardState with { Commit = 0 } : null;
     }
+
+    public void Flush() => Flushes++;
 
     public void Sync()
     {
