@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
-# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=1.5] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
+# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, and TMPDIR is on the measured disk.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time)
@@ -60,5 +60,5 @@ for system in $systems; do
   port=$((port + 10))
 done
 
-dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-1.5}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
+dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
   refuse "$(tail -n 5 "$data"/*.log)"
