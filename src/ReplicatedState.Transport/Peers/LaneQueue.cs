@@ -17,6 +17,7 @@ internal sealed class LaneQueue(TransportSettings options)
     private long _queuedBytes;
     private int _messageSizeTarget;
     private bool _open;
+    private bool _isPaused;
 
     /// <summary>
     /// Starts to accept frames. They are combined into messages that the peer accepts; a frame that is larger by itself gets its own
@@ -45,12 +46,19 @@ internal sealed class LaneQueue(TransportSettings options)
         _signal.Set();
     }
 
-    /// <summary>Accepts no more frames; those that wait are still sent.</summary>
-    public void Finish()
+    /// <summary>Ends the present stream's writing. Frames are still accepted, and wait for the next stream.</summary>
+    public void Pause()
     {
         lock (_gate)
-            _open = false;
+            _isPaused = true;
         _signal.Set();
+    }
+
+    /// <summary>Lets the next stream write.</summary>
+    public void Resume()
+    {
+        lock (_gate)
+            _isPaused = false;
     }
 
     /// <summary>Queues a frame. Returns false if it was dropped.</summary>
@@ -73,16 +81,17 @@ internal sealed class LaneQueue(TransportSettings options)
         return true;
     }
 
-    /// <summary>Waits until there may be frames, or the queue is closed.</summary>
+    /// <summary>Waits until there may be frames, or the queue is closed or paused.</summary>
     public ValueTask WaitAsync() => _signal.WaitAsync();
 
     /// <summary>Moves as many frames into the message as are sent together. Returns false if none waits.</summary>
-    public bool TryFill(FramesMessage message, out bool closed)
+    public bool TryFill(FramesMessage message, out bool isOver)
     {
         lock (_gate)
         {
-            closed = !_open;
-            while (_waiting.TryPeek(out FrameBuffer? frame)
+            isOver = !_open || _isPaused;
+            while (!isOver
+                && _waiting.TryPeek(out FrameBuffer? frame)
                 && (message.Size == 0 || message.Size + FramesMessage.SizeOf(frame) <= _messageSizeTarget))
             {
                 message.Add(_waiting.Dequeue());

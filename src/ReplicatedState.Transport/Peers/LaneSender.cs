@@ -32,8 +32,6 @@ internal sealed partial class LaneSender : IDisposable
     private int? _frameSizeMax;
     private bool _isWaiting;
     private bool _isRefused;
-    private bool _renewsTcp;
-    private volatile bool _isRenewing;
     private string? _lastFailure;
 
     public LaneSender(Lane lane, string address, NodeDialler node, IPeerDialler dialler, TransportSettings options, ILogger logger)
@@ -100,21 +98,18 @@ internal sealed partial class LaneSender : IDisposable
         }
     }
 
-    /// <summary>Opens the lane, and serves it until it ends.</summary>
+    /// <summary>Opens the lane, and serves it until it is down.</summary>
     private async Task RunOnceAsync()
     {
-        using IDialledStream stream = await DialAsync().ConfigureAwait(false);
-        if (!_isRenewing)
-            LogUp(_logger, Level, _lane, _address, stream.Transport);
-        _isRenewing = false;
+        IDialledStream stream = await DialAsync().ConfigureAwait(false);
+        LogUp(_logger, Level, _lane, _address, stream.Transport);
         _lastFailure = null;
-        string reason = await ServeAsync(stream).ConfigureAwait(false);
+        (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
+        while (end.Next is { } next)
+            end = await ServeAsync(next).ConfigureAwait(false);
         _stop.Token.ThrowIfCancellationRequested();
         _dialler.OnDisconnected(_lane);
-        _renewsTcp = _isRenewing && stream is TcpDialledStream;
-        if (_isRenewing)
-            return;
-        LogDown(_logger, Level, _lane, _address, reason);
+        LogDown(_logger, Level, _lane, _address, end.Reason);
 
         // Without this delay, a peer that accepts a stream and closes it at once would be dialled in a tight loop.
         await Task.Delay(_options.ReconnectDelay, _time, _stop.Token).ConfigureAwait(false);
@@ -159,16 +154,27 @@ internal sealed partial class LaneSender : IDisposable
     private async ValueTask<IDialledStream> OpenAsync(CancellationToken cancellation)
     {
         SetWaiting(false);
-        _isRefused = false;
+        try
+        {
+            return await GreetAsync(knowsTcp: false, cancellation).ConfigureAwait(false);
+        }
+        catch
+        {
+            _queue.Close();
+            throw;
+        }
+    }
 
+    private async Task<IDialledStream> GreetAsync(bool knowsTcp, CancellationToken cancellation)
+    {
+        _isRefused = false;
         var headers = new Metadata();
         _options.Security?.AddProof(headers);
         var hello = new FramesMessage();
         FrameBuffer frame = FrameBuffer.Rent();
         _dialler.WriteHello(_lane, frame);
         hello.Add(frame);
-        // No heartbeat is sent during a renewal, so it skips the handshake over gRPC.
-        IDialledStream stream = Interlocked.Exchange(ref _renewsTcp, false)
+        IDialledStream stream = knowsTcp
             ? await _node.OpenTcpAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
             : await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
         hello.Clear();
@@ -187,44 +193,69 @@ internal sealed partial class LaneSender : IDisposable
         }
         catch
         {
-            _queue.Close();
             stream.Dispose();
             throw;
         }
     }
 
-    private async Task<string> ServeAsync(IDialledStream stream)
+    /// <summary>Serves a stream until it ends. Returns the one that goes on without a lost frame, or else why the lane is down.</summary>
+    private async Task<(IDialledStream? Next, string Reason)> ServeAsync(IDialledStream stream)
     {
-        // At the connection's maximum age the lane sends what is queued, ends the stream, and opens the next one at once.
-        using ITimer renewal = _time.CreateTimer(
-            static lane => ((LaneSender)lane!).Renew(),
-            this,
-            ConnectionAge.Draw(_options.Connections.MaxAge),
-            Timeout.InfiniteTimeSpan);
-        Task<string?> writing = WriteAsync(stream);
-        string reason = "the peer ended the stream";
+        using var serving = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+        _queue.Resume();
+        Task<IDialledStream?> renewal = RenewAsync(stream is TcpDialledStream, serving.Token);
+        Task<string?> writing = WriteAsync(stream, _frameSizeMax, serving.Token);
+        string? failure = null;
         try
         {
             await StreamDrain.RunAsync(stream, _stop.Token).ConfigureAwait(false); // the peer sends nothing after the welcome
         }
         catch (Exception e) when (ConnectionFailure.IsOne(e))
         {
-            reason = ConnectionFailure.Reason(e);
+            failure = ConnectionFailure.Reason(e);
+        }
+        finally
+        {
+            serving.Cancel();
+            _queue.Pause();
+            stream.Dispose();
         }
 
+        // The peer ends a stream without an error when it has read all of it, so the next one's frames overtake none.
+        string? writeFailure = await writing.ConfigureAwait(false);
+        IDialledStream? next = await renewal.ConfigureAwait(false);
+        if (failure is null && next is not null)
+            return (next, "");
+        next?.Dispose();
         _queue.Close();
-        stream.Dispose();
-        return await writing.ConfigureAwait(false) ?? reason;
+        return (null, writeFailure ?? failure ?? "the stream was ended");
     }
 
-    private void Renew()
+    /// <summary>
+    /// Opens the next stream at the connection's maximum age, and only then ends the present one: handshakes can take longer than an
+    /// election timeout. Returns null if that fails, or the present one ends first.
+    /// </summary>
+    private async Task<IDialledStream?> RenewAsync(bool knowsTcp, CancellationToken serving)
     {
-        _isRenewing = true;
-        _queue.Finish();
+        try
+        {
+            await Task.Delay(ConnectionAge.Draw(_options.Connections.MaxAge), _time, serving).ConfigureAwait(false);
+            using var timeout = new CancellationTokenSource(_options.Timeout, _time);
+            using var opening = CancellationTokenSource.CreateLinkedTokenSource(serving, timeout.Token);
+            return await GreetAsync(knowsTcp, opening.Token).ConfigureAwait(false);
+        }
+        catch (Exception)
+        {
+            return null; // the lane goes down and is dialled again, which reports the cause
+        }
+        finally
+        {
+            _queue.Pause();
+        }
     }
 
-    /// <summary>Writes until the queue is closed or the stream fails. Returns the reason of the failure, or null.</summary>
-    private async Task<string?> WriteAsync(IDialledStream writer)
+    /// <summary>Writes until the queue is closed or paused, or the stream fails. Returns the reason of the failure, or null.</summary>
+    private async Task<string?> WriteAsync(IDialledStream writer, int? peersFrameSizeMax, CancellationToken serving)
     {
         var message = new FramesMessage();
 
@@ -232,28 +263,28 @@ internal sealed partial class LaneSender : IDisposable
         using FrameDeflater? deflater = _options.CompressionLevel is { } level && _lane != Lane.Control ? new FrameDeflater(level) : null;
         try
         {
-            while (_queue.TryFill(message, out bool isClosed) || !isClosed)
+            while (_queue.TryFill(message, out bool isOver) || !isOver)
             {
                 if (message.Size == 0)
                 {
                     await _queue.WaitAsync().ConfigureAwait(false);
                 }
-                else if (_frameSizeMax is { } frameSizeMax && message.IsLargerThan(frameSizeMax))
+                else if (peersFrameSizeMax is { } frameSizeMax && message.IsLargerThan(frameSizeMax))
                 {
                     while (message.MoveToNextPart(frameSizeMax))
-                        await writer.WriteAsync(message).ConfigureAwait(false);
+                        await writer.WriteAsync(message, CancellationToken.None).ConfigureAwait(false);
                 }
                 else
                 {
                     if (deflater is not null)
                         message.Deflate(deflater);
-                    await writer.WriteAsync(message).ConfigureAwait(false);
+                    await writer.WriteAsync(message, CancellationToken.None).ConfigureAwait(false);
                 }
 
                 message.Clear();
             }
 
-            if (_isRenewing)
+            if (!serving.IsCancellationRequested)
                 await writer.CompleteAsync().ConfigureAwait(false);
             return null;
         }

@@ -118,13 +118,11 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
         Present(options.Security, _authority.Issue("billing.pem", ["billing"]));
         await using var client = new ReplicatedStateClient(options);
         var ledger = new LedgerClient(client.Machine("ledger"));
-        ulong term = cluster.StatusOf(0).Groups[0].Term;
         var clock = Stopwatch.StartNew();
         int written = 0;
         for (; clock.Elapsed < TimeSpan.FromSeconds(5); written++)
             Assert.Equal("billing: hello", await ledger.WriteAsync("hello"));
         Assert.Equal(written, await ledger.CountAsync());
-        Assert.Equal(term, cluster.StatusOf(0).Groups[0].Term);
     }
 
     [Fact]

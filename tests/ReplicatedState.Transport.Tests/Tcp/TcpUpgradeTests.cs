@@ -2,13 +2,10 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Grpc.Core;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
-using ReplicatedState.Client.Connections;
 using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Tcp;
@@ -114,18 +111,5 @@ public sealed class TcpUpgradeTests
 
         await host.LoggedAsync("is up (TCP)", times: 3);
         await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "one connection for each lane is left");
-    }
-
-    private sealed class ShortConnections : IPeerSecurity
-    {
-        public TimeSpan ConnectionMaxAge => TimeSpan.FromSeconds(1);
-
-        public NodeConnector Connect() => new(tls: null);
-
-        public void AddProof(Metadata headers)
-        {
-        }
-
-        public PeerProof? Check(IReadOnlyList<string>? certificateNames, Metadata answer) => null;
     }
 }
