@@ -48,6 +48,18 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
+    /// Gives leadership up without a transfer, for a leader that can bring no other voter up to date. The node then waits three of the
+    /// longest election timeouts before it campaigns, so that the others elect one of them. Does nothing on other nodes.
+    /// </summary>
+    public void Resign()
+    {
+        if (_halted || _role != RaftRole.Leader)
+            return;
+        BecomeFollower(_term, RaftId.None);
+        _electionTimeoutTicks = 3 * _config.ElectionTicksMax;
+    }
+
+    /// <summary>
     /// The best of the other voters that fulfil a condition: one whose log is up to date, and of those, the one with the highest priority.
     /// </summary>
     private Progress? BestVoter(Func<RaftCore, Progress, bool> condition)

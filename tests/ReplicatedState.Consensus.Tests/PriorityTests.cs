@@ -150,6 +150,28 @@ public sealed class PriorityTests
         Assert.False(alone[1].Core.StepDown());
     }
 
+    [Fact]
+    public void A_leader_that_resigns_lets_the_others_elect_one_although_its_log_is_longer()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        cluster.Drop = m => m.From.Value == 1 && m.Kind == MessageKind.Append;
+        leader.Propose("x");
+        cluster.Settle();
+
+        cluster[2].Core.Resign();
+        Assert.Equal(new RaftId(1), cluster[2].Status.Leader);
+        leader.Core.Resign();
+        leader.Pump();
+        for (int i = 0; i < 100 && !cluster[2].IsLeader && !cluster[3].IsLeader; i++)
+        {
+            Assert.Equal(RaftRole.Follower, leader.Status.Role);
+            cluster.Tick();
+        }
+
+        Assert.True(cluster[2].IsLeader || cluster[3].IsLeader);
+    }
+
     private static int RefusedTicks(TestCluster cluster, int ticks)
     {
         int refused = 0;

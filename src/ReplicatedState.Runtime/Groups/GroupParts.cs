@@ -134,8 +134,8 @@ internal sealed class GroupParts
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
-        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans);
-        CommitWatch = new CommitWatch(node, group, Core);
+        CommitWatch = new CommitWatch(node, group, Core, services.Peers);
+        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);

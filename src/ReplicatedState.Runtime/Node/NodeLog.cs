@@ -123,8 +123,15 @@ internal sealed partial class NodeLog(ILogger logger)
         29,
         LogLevel.Warning,
         "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. Check "
-        + "the followers' disks, and whether large packets reach them (MTU). If only this node's links are at fault, stop it")]
+        + "the followers' disks, and whether large packets reach them (MTU)")]
     public partial void CommitStandsStill(GroupId group, string groupName, long waitedMs);
+
+    [LoggerMessage(
+        31,
+        LogLevel.Warning,
+        "Group {Group} ({GroupName}): this node gives up leadership. '{Member}' answers heartbeats, but the connection for its entries "
+        + "broke, and nothing is committed. Check whether large packets reach it (MTU)")]
+    public partial void Resigning(GroupId group, string groupName, string member);
 
     [LoggerMessage(30, LogLevel.Information, "Group {Group} ({GroupName}): members become {Configuration}, with the entry at {Index}")]
     public partial void ConfigurationProposed(GroupId group, string groupName, string configuration, ulong index);

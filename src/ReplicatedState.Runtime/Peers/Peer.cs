@@ -16,6 +16,7 @@ internal sealed class Peer : IDisposable
     private string? _refusal;
     private ulong _id;
     private long _downSinceMs;
+    private long _entryLaneBrokeAtMs = long.MinValue;
     private long _connects;
     private bool _disposed;
 
@@ -69,10 +70,18 @@ internal sealed class Peer : IDisposable
     /// <summary>How often the control stream was opened after the first time.</summary>
     public long Reconnects => Math.Max(0, Volatile.Read(ref _connects) - 1);
 
+    /// <summary>When the bulk stream last broke under the present control stream; <see cref="long.MinValue"/> if it hasn't.</summary>
+    public long EntryLaneBrokeAtMs
+    {
+        get => Volatile.Read(ref _entryLaneBrokeAtMs);
+        set => Volatile.Write(ref _entryLaneBrokeAtMs, value);
+    }
+
     /// <summary>Records that the control stream is open.</summary>
     public void IsUp(Greeting greeting)
     {
         Interlocked.Increment(ref _connects);
+        EntryLaneBrokeAtMs = long.MinValue;
         Greeting = greeting;
     }
 

@@ -74,6 +74,8 @@ internal sealed class PeerDialler(
     {
         if (lane == Lane.Control)
             peer.IsDown(node.Clock.MonotonicMs);
+        else if (lane == Lane.Bulk)
+            peer.EntryLaneBrokeAtMs = node.Clock.MonotonicMs;
         if (!peer.Id.IsNone)
             router.OnUnreachable(peer.Id);
     }

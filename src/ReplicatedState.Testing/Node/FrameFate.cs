@@ -16,6 +16,9 @@ internal enum FrameFate
 
     /// <summary>It arrives after frames that were sent later.</summary>
     Late,
+
+    /// <summary>It is lost, and its connection breaks.</summary>
+    Breaks,
 }
 
 /// <summary>Decides the outcome of a frame that is being sent.</summary>

@@ -27,7 +27,9 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         // A frame that is lost in transit counts as sent, because the sender doesn't notice the loss.
         if (network.IsCut(from.Address, address) || network.Random.Chance(network.LossPerMille))
             return true;
-        if (fate == FrameFate.Lost)
+        if (fate == FrameFate.Breaks)
+            network.At(network.NowUs + LateUs, Break);
+        if (fate is FrameFate.Lost or FrameFate.Breaks)
             return true;
         byte[] copy = frame.ToArray();
         long arrivalUs = Math.Max(_lastArrivalUs, network.NowUs + network.DrawDelayUs());

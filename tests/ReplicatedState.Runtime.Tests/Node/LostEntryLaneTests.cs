@@ -9,6 +9,7 @@ namespace ReplicatedState.Runtime.Tests.Node;
 public sealed class LostEntryLaneTests
 {
     private const string Warning = "has stored no entry";
+    private const string Resignation = "gives up leadership";
     private static readonly int TimeoutMs = TestCluster.Raft.ElectionTimeoutMaxMs;
 
     [Fact]
@@ -26,6 +27,53 @@ public sealed class LostEntryLaneTests
 
         cluster.RunFor(10 * TimeoutMs);
         Assert.Equal(1, leader.Log.Count(Warning));
+        Assert.True(leader.Leads());
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public void A_leader_whose_connections_for_entries_break_resigns_and_does_not_take_leadership_back(int priority)
+    {
+        var cluster = new TestCluster(3);
+        cluster.Nodes[0].Options = cluster.Nodes[0].Options with { Raft = TestCluster.Raft with { Priority = priority } };
+        cluster.Nodes.ForEach(node => node.Start());
+        cluster.RunUntil(() => cluster.IsSettled && (priority == 0 || cluster.Nodes[0].Leads()));
+        TestNode old = cluster.Leader;
+        cluster.Network.Judge = (from, _, lane, frame) =>
+            from == old.Address && lane == Lane.Bulk && frame.Length > 1000 ? FrameFate.Breaks : FrameFate.Arrives;
+
+        old.Command(Tally.Add(new string('a', 1000), 1));
+        cluster.RunUntil(() => cluster.HasOneLeader && !old.Leads());
+        TestNode next = cluster.Leader;
+        cluster.RunFor(30 * TimeoutMs);
+
+        Assert.Same(next, cluster.Leader);
+        Assert.Equal(1, old.Log.Count(Resignation));
+        TestCall command = next.Command(Tally.Add(new string('b', 1000), 1));
+        cluster.RunUntil(() => command.IsComplete);
+        Assert.Equal(ReplyStatus.Ok, command.Status);
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leader_with_slow_followers_keeps_leading_when_one_of_them_stops(bool returns)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode stopped = cluster.Nodes.First(node => node != leader);
+        cluster.Network.Judge = (_, _, lane, _) => lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(5 * TimeoutMs);
+
+        stopped.Kill();
+        if (returns)
+            stopped.Start();
+        cluster.RunFor(10 * TimeoutMs);
+
+        Assert.Equal(0, leader.Log.Count(Resignation));
     }
 
     [Fact]

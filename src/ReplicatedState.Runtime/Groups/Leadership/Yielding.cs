@@ -18,7 +18,8 @@ internal sealed class Yielding(
     DiskSpace space,
     PeerRegistry peers,
     Succession succession,
-    MachineLoans loans)
+    MachineLoans loans,
+    CommitWatch commits)
 {
     /// <summary>Callers have given up by then, so they don't repeat a query that never ends on the next leader.</summary>
     private const long CallMsMax = 30_000;
@@ -41,7 +42,8 @@ internal sealed class Yielding(
     public void Look(long nowMs)
     {
         // Otherwise the next leader would hand leadership back to a preferred voter that has just yielded it.
-        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion;
+        core.WaivesPriority =
+            node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion || commits.HasResigned(nowMs);
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
