@@ -15,8 +15,8 @@ internal sealed class ChaosRun(ChaosOptions options, ChaosCluster cluster)
     private static readonly TimeSpan WritePatience = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ConvergePatience = TimeSpan.FromSeconds(60);
 
-    /// <summary>How much longer a run may take if the machine is too slow for one fault of each kind in the given time.</summary>
-    private static readonly TimeSpan OvertimeMax = TimeSpan.FromSeconds(120);
+    /// <summary>How often each fault is tried before the run fails because one never took effect.</summary>
+    private const int RoundsMax = 5;
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
     private readonly HistoryRecorder<RegisterCall, RegisterResult> _history = new(new SystemClock());
@@ -85,12 +85,13 @@ internal sealed class ChaosRun(ChaosOptions options, ChaosCluster cluster)
 
     private IFault[] Chosen(params IFault[] all) => [.. all.Where(fault => options.Faults.Contains(fault.Kind))];
 
-    /// <summary>Waits for the given time, and longer until there was one fault of each kind.</summary>
+    /// <summary>
+    /// Waits for the given time, and longer until there was one fault of each kind. A round takes minutes where processes start slowly.
+    /// </summary>
     private async Task AwaitTimeAsync(FaultTrack[] tracks, CancellationToken stop)
     {
-        TimeSpan time = TimeSpan.FromSeconds(options.Seconds);
-        await Task.Delay(time, stop);
-        while (tracks.Any(track => track.Happened.Values.Contains(0)) && Stopwatch.GetElapsedTime(_began) < time + OvertimeMax)
+        await Task.Delay(TimeSpan.FromSeconds(options.Seconds), stop);
+        while (tracks.Any(track => track.Happened.Values.Contains(0) && track.Rounds < RoundsMax))
             await Task.Delay(100, stop);
     }
 

@@ -11,6 +11,10 @@ internal sealed class FaultTrack(ChaosCluster cluster, IReadOnlyList<IFault> fau
     private static readonly TimeSpan CalmMax = TimeSpan.FromSeconds(1.5);
     private readonly Dictionary<FaultKind, int> _happened = faults.ToDictionary(fault => fault.Kind, _ => 0);
     private readonly Lock _lock = new();
+    private int _rounds;
+
+    /// <summary>How often all faults were tried.</summary>
+    public int Rounds => Volatile.Read(ref _rounds);
 
     /// <summary>How often each fault took effect.</summary>
     public IReadOnlyDictionary<FaultKind, int> Happened
@@ -42,6 +46,8 @@ internal sealed class FaultTrack(ChaosCluster cluster, IReadOnlyList<IFault> fau
                         Count(fault.Kind);
                     await Task.Delay(CalmMax * random.NextDouble(), stop);
                 }
+
+                Interlocked.Increment(ref _rounds);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

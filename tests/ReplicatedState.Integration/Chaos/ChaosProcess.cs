@@ -39,7 +39,7 @@ internal sealed class ChaosProcess : IAsyncDisposable
     {
         try
         {
-            await _process.WaitForExitAsync().WaitAsync(3 * Eventually.Patience);
+            await _process.WaitForExitAsync().WaitAsync(10 * Eventually.Patience); // each of its steps has a shorter limit
             return _process.ExitCode;
         }
         catch (TimeoutException)
