@@ -28,6 +28,7 @@ public sealed class HalfTypedSourceTests
         """;
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task No_analyzer_and_no_fix_throws_on_half_typed_source()
     {
         CodeFixProvider[] fixes = [.. AllAnalyzers.CreateFixes()];

@@ -13,6 +13,7 @@ public sealed class AspireTests : IDisposable
     private readonly CancellationTokenSource _patience = new(TimeSpan.FromMinutes(7));
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task The_sample_runs_three_nodes_and_two_of_them_bring_the_data_back_at_other_ports()
     {
         await using (DistributedApplication app = await StartAsync("11000-12999", absent: null))

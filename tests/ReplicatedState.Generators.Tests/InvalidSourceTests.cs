@@ -38,6 +38,7 @@ public sealed class InvalidSourceTests
     [Theory]
     [InlineData(SourceTexts.Counter)]
     [InlineData(SourceTexts.Library)]
+    [Trait("Category", "Long")]
     public async Task Half_typed_source_crashes_neither_generator_nor_analyzers(string source)
     {
         string[] lines = source.Split('\n');

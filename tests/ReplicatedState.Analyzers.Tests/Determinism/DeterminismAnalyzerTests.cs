@@ -201,6 +201,7 @@ public sealed class DeterminismAnalyzerTests
             }
         }
         """)]
+    [Trait("Category", "Long")]
     public async Task Half_typed_source_never_crashes_the_analyzer(string source)
     {
         // Cuts within a word are skipped, because they only make another word.

@@ -19,6 +19,7 @@ public sealed class MutatedBytesTests
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Category", "Long")]
     public async Task Random_bytes_are_decoded_or_refused_with_a_typed_error(string name)
     {
         TypeCase type = TypeCases.All.Single(candidate => candidate.Name == name);

@@ -13,6 +13,7 @@ public sealed class TotalLossTests(RsctlCluster cluster) : IClassFixture<RsctlCl
     private string Backups => cluster.PathOf("backups");
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task A_cluster_is_encrypted_loses_all_disks_and_is_back_at_the_chosen_index()
     {
         await WriteAsync("n1");
