@@ -55,8 +55,7 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             await encrypted.DisposeAsync().ConfigureAwait(false);
-            throw new TlsRefusedException(
-                problem is null ? $"the node accepts no TLS connection ({Root(e)})" : $"this side refuses the node: {problem}", e)
+            throw new TlsRefusedException(problem is null ? WhyNoHandshake(e) : $"this side refuses the node: {problem}", e)
             {
                 IsCertificateRefused = problem is not null,
             };
@@ -67,6 +66,11 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
             throw;
         }
     }
+
+    /// <summary>A node without TLS answers in plain text. One that just closes the connection may have other reasons.</summary>
+    private static string WhyNoHandshake(Exception e) => e is IOException
+        ? $"the node closed the connection during the TLS handshake ({Root(e)}): it is overloaded, is stopping, or has no TLS"
+        : $"the node accepts no TLS connection ({Root(e)})";
 
     private static string Root(Exception e) => (e.InnerException ?? e).Message.TrimEnd('.');
 }

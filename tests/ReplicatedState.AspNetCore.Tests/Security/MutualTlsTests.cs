@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using ReplicatedState.Client;
 
@@ -79,6 +80,31 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
             0, client => (client.CertFile, client.CaFile) = (_authority.Issue("billing.pem", ["billing"]), foreign.CaFile)));
         Assert.Contains(
             "was issued by 'CN=Test authority', which security.ca_file doesn't contain", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_client_says_that_a_node_has_no_TLS()
+    {
+        await using SecureCluster cluster = await StartAsync(1, static (_, _) => { });
+
+        Assert.Contains("the node accepts no TLS connection", await WhyUnreachableAsync(cluster.PeerAddress(0)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_client_does_not_take_a_closed_connection_for_a_node_without_TLS()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        _ = Task.Run(async () =>
+        {
+            while (true)
+                (await listener.AcceptSocketAsync()).Dispose();
+        });
+
+        Assert.Contains(
+            "closed the connection during the TLS handshake",
+            await WhyUnreachableAsync($"{listener.LocalEndpoint}"),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -180,6 +206,15 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     {
         _authority.Dispose();
         GC.SuppressFinalize(this);
+    }
+
+    private async Task<string> WhyUnreachableAsync(string address)
+    {
+        var options = new ReplicatedStateClientOptions { Endpoints = { address }, Resilience = { MaxRetries = 2 } };
+        Present(options.Security, _authority.Issue("billing.pem", ["billing"]));
+        await using var client = new ReplicatedStateClient(options);
+        var ledger = new LedgerClient(client.Machine("ledger"));
+        return (await Assert.ThrowsAsync<ClusterUnreachableException>(async () => await ledger.CountAsync())).Message;
     }
 
     private void Protect(string name, ConsensusOptions consensus)
