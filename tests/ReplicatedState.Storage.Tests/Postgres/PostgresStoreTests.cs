@@ -29,6 +29,18 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
     }
 
     [SkippableFact]
+    public void Flushed_entries_are_in_the_database_while_the_store_is_open()
+    {
+        using PostgresLogStore store = Open();
+        store.Write(Group, Append(Entry(1, 1, "a")).With(new HardState(1, default, 0)));
+        Assert.Equal(0L, InSchema("SELECT count(*) FROM entries"));
+
+        store.Flush();
+
+        Assert.Equal(1L, InSchema("SELECT count(*) FROM entries"));
+    }
+
+    [SkippableFact]
     public void A_name_that_PostgreSQL_would_cut_is_refused()
     {
         Options.Schema = new string('ä', 32);
