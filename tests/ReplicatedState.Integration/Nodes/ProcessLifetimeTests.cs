@@ -44,8 +44,9 @@ public sealed class ProcessLifetimeTests
         Directory.Delete(data, recursive: true);
     }
 
-    private static BankProcess Demonstrate(string data) =>
-        BankProcess.Start(["--no-ui", "--seconds", "60", "--clients", "4", "--data", data]);
+    /// <summary>Tests that a script has started in the background inherit an ignored SIGINT.</summary>
+    private static BankProcess Demonstrate(string data) => BankProcess.StartCommand(
+        ["env", "--default-signal=INT", "dotnet", Build.BankPath, "--no-ui", "--seconds", "60", "--clients", "4", "--data", data]);
 
     /// <summary>The processes whose command line contains the directory, except the demonstration.</summary>
     private static List<int> NodesOn(string data, int demonstration)
