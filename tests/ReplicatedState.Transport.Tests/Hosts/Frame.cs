@@ -21,4 +21,12 @@ internal static class Frame
             bytes[i] = (byte)((i * 31) + (i >> 8) + number);
         return bytes;
     }
+
+    /// <summary>Compares as spans: xUnit takes seconds for nested collections of megabytes.</summary>
+    public static void AssertContents(int[] sizes, IEnumerable<byte[]> frames)
+    {
+        Assert.Equal(sizes, frames.Select(static frame => frame.Length));
+        foreach ((int number, byte[] frame) in frames.Index())
+            Assert.Equal(frame.Length, frame.AsSpan().CommonPrefixLength(Content(number, frame.Length)));
+    }
 }

@@ -32,7 +32,7 @@ public sealed class CompressionTests
             Assert.True(pair.Link.TrySend(lane, Frame.Of(Frame.Content(i, sizes[i]))));
 
         await Wait.UntilAsync(() => pair.Receiver.Frames(lane).Count() == sizes.Length, "all frames arrived");
-        Assert.Equal(sizes.Select((size, i) => Frame.Content(i, size)), pair.Receiver.Frames(lane));
+        Frame.AssertContents(sizes, pair.Receiver.Frames(lane));
         Assert.Empty(pair.Dialler.Disconnects);
     }
 

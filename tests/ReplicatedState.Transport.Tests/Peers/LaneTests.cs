@@ -24,7 +24,7 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
             Assert.True(pair.Link.TrySend(lane, Frame.Of(Frame.Content(i, sizes[i]))));
 
         await Wait.UntilAsync(() => pair.Receiver.Frames(lane).Count() == sizes.Length, "all frames arrived");
-        Assert.Equal(sizes.Select((size, i) => Frame.Content(i, size)), pair.Receiver.Frames(lane));
+        Frame.AssertContents(sizes, pair.Receiver.Frames(lane));
         Assert.Equal($"node for {lane}", pair.Receiver.Streams.Single(stream => stream.Lane == lane).Hello);
     }
 
@@ -68,7 +68,7 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
             Assert.True(link.TrySend(Lane.Bulk, Frame.Of(Frame.Content(i, sizes[i]))));
 
         await Wait.UntilAsync(() => receiver.Frames(Lane.Bulk).Count() == sizes.Length, "all frames arrived");
-        Assert.Equal(sizes.Select((size, i) => Frame.Content(i, size)), receiver.Frames(Lane.Bulk));
+        Frame.AssertContents(sizes, receiver.Frames(Lane.Bulk));
         Assert.Empty(dialler.Disconnects);
     }
 
