@@ -95,7 +95,7 @@ internal static class EncryptedEndpoint
         {
             ServerCertificateContext = current.Own,
             ClientCertificateRequired = asksForCertificate,
-            CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+            CertificateChainPolicy = CertificateCheck.WithoutSearch(),
             ApplicationProtocols = protocols == HttpProtocols.Http2
                 ? [SslApplicationProtocol.Http2]
                 : [SslApplicationProtocol.Http2, SslApplicationProtocol.Http11],

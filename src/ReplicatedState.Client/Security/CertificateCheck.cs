@@ -11,6 +11,17 @@ internal static class CertificateCheck
     private static readonly Oid ServerUsage = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientUsage = new("1.3.6.1.5.5.7.3.2");
 
+    /// <summary>
+    /// The policy for the chain that SslStream builds before it asks for <see cref="ProblemOf"/>. That chain decides nothing, and by
+    /// default it searches the computer's authorities and downloads issuers.
+    /// </summary>
+    public static X509ChainPolicy WithoutSearch() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
+
     /// <summary>Returns why a certificate isn't accepted; null if it is.</summary>
     /// <param name="certificate">The certificate; null if the other end presented none.</param>
     /// <param name="presented">The chain that the other end presented.</param>
@@ -25,6 +36,8 @@ internal static class CertificateCheck
         using var chain = new X509Chain();
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.ApplicationPolicy.Add(isServer ? ServerUsage : ClientUsage);
+        // Otherwise anyone who reaches the port could make the node fetch a URL, and block a thread meanwhile.
+        chain.ChainPolicy.DisableCertificateDownloads = !isServer;
         if (presented is not null)
             chain.ChainPolicy.ExtraStore.AddRange(presented.ChainPolicy.ExtraStore);
         if (authorities is not null)

@@ -37,7 +37,7 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
                     TargetHost = host.Trim('[', ']'),
                     ApplicationProtocols = isHttp2 ? [SslApplicationProtocol.Http2] : null,
                     ClientCertificateContext = current.Own,
-                    CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+                    CertificateChainPolicy = CertificateCheck.WithoutSearch(),
                     RemoteCertificateValidationCallback = (_, presented, chain, _) =>
                     {
                         var certificate = presented as X509Certificate2;

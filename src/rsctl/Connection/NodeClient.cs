@@ -29,6 +29,7 @@ internal sealed class NodeClient : IDisposable
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         };
         handler.SslOptions.ClientCertificateContext = credentials.Certificates.Own;
+        handler.SslOptions.CertificateChainPolicy = CertificateCheck.WithoutSearch();
         handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
         {
             string? problem = CertificateCheck.ProblemOf(

@@ -83,6 +83,34 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     }
 
     [Fact]
+    public async Task Certificates_of_an_intermediate_authority_are_accepted_with_their_chain()
+    {
+        using var intermediate = new TestAuthority("Intermediate authority", _authority);
+        _issuer = intermediate;
+        await using SecureCluster cluster = await StartAsync(1, Protect);
+        string billing = intermediate.Issue("billing.pem", ["billing"]);
+
+        Assert.Equal("billing: hello", await cluster.WriteAsync(0, client => Present(client, billing)));
+    }
+
+    [Fact]
+    public async Task The_address_of_an_issuer_is_fetched_neither_for_a_trusted_certificate_nor_for_a_callers_unknown_one()
+    {
+        using var downloads = new TcpListener(IPAddress.Loopback, 0);
+        downloads.Start();
+        using var foreign = new TestAuthority("Foreign authority");
+        _authority.Url = foreign.Url = $"http://{downloads.LocalEndpoint}/ca.cer";
+        await using SecureCluster cluster = await StartAsync(1, Protect);
+
+        await cluster.WriteAsync(0, client => Present(client, _authority.Issue("billing.pem", ["billing"])));
+        ConsensusException refusal = await Assert.ThrowsAnyAsync<ConsensusException>(
+            () => cluster.WriteAsync(0, client => Present(client, foreign.Issue("stranger.pem", ["stranger"]))));
+
+        Assert.False(downloads.Pending());
+        Assert.Contains("was issued by 'CN=Foreign authority'", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_client_says_that_a_node_has_no_TLS()
     {
         await using SecureCluster cluster = await StartAsync(1, static (_, _) => { });

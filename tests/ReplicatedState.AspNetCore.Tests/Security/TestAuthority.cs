@@ -10,14 +10,24 @@ internal sealed class TestAuthority : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("certificates-").FullName;
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
     private readonly X509Certificate2 _certificate;
+    private readonly string _chain;
 
-    public TestAuthority(string name = "Test authority")
+    /// <param name="name">The authority's name.</param>
+    /// <param name="parent">The root of an intermediate authority, whose certificate is added to each issued file.</param>
+    public TestAuthority(string name = "Test authority", TestAuthority? parent = null)
     {
         var request = new CertificateRequest($"CN={name}", _key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
-        _certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-60), DateTimeOffset.UtcNow.AddYears(1));
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        using X509Certificate2? signed =
+            parent is null ? null : request.Create(parent._certificate, now.AddDays(-50), now.AddDays(99), [1]);
+        _certificate = signed?.CopyWithPrivateKey(_key) ?? request.CreateSelfSigned(now.AddDays(-60), now.AddYears(1));
+        _chain = signed is null ? "" : signed.ExportCertificatePem() + "\n";
         File.WriteAllText(CaFile, _certificate.ExportCertificatePem());
     }
+
+    /// <summary>Where issued certificates say that this authority's can be downloaded; null for nowhere.</summary>
+    public string? Url { get; set; }
 
     /// <summary>The authority's own certificate in PEM.</summary>
     public string CaFile => Path.Combine(_directory, "ca.pem");
@@ -34,12 +44,14 @@ internal sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(alternatives.Build());
         if (isForServersOnly)
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false));
+        if (Url is not null)
+            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, [Url]));
         byte[] serial = RandomNumberGenerator.GetBytes(16);
         serial[0] &= 0x7F;
         using X509Certificate2 issued = request.Create(
             _certificate, DateTimeOffset.UtcNow.AddDays(-30), DateTimeOffset.UtcNow.AddDays(daysValid), serial);
         string path = Path.Combine(_directory, file);
-        File.WriteAllText(path + ".new", issued.ExportCertificatePem() + "\n" + key.ExportPkcs8PrivateKeyPem());
+        File.WriteAllText(path + ".new", issued.ExportCertificatePem() + "\n" + _chain + key.ExportPkcs8PrivateKeyPem());
         File.Move(path + ".new", path, overwrite: true);
         return path;
     }
