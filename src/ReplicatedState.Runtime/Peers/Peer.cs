@@ -70,7 +70,9 @@ internal sealed class Peer : IDisposable
     /// <summary>How often the control stream was opened after the first time.</summary>
     public long Reconnects => Math.Max(0, Volatile.Read(ref _connects) - 1);
 
-    /// <summary>When the bulk stream last broke under the present control stream; <see cref="long.MinValue"/> if it hasn't.</summary>
+    /// <summary>
+    /// When the bulk stream last broke or failed to open since the control stream was opened; <see cref="long.MinValue"/> for never.
+    /// </summary>
     public long EntryLaneBrokeAtMs
     {
         get => Volatile.Read(ref _entryLaneBrokeAtMs);

@@ -63,6 +63,8 @@ internal sealed class PeerDialler(
     /// <inheritdoc/>
     public void OnNotOpened(Lane lane, string reason)
     {
+        if (lane == Lane.Bulk)
+            peer.EntryLaneBrokeAtMs = node.Clock.MonotonicMs;
         if (lane != Lane.Control)
             return;
         peer.Refusal = null;

@@ -56,6 +56,21 @@ public sealed class LostEntryLaneTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Fact]
+    public void A_leader_whose_connections_for_entries_cannot_be_opened_resigns()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode old = cluster.Leader;
+        cluster.Network.Judge = (from, _, lane, _) => from == old.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        old.Command(Tally.Add("a", 1));
+        cluster.RunFor(5 * TimeoutMs);
+        Assert.True(old.Leads());
+
+        old.Transport.Diallers.ForEach(dialler => dialler.OnNotOpened(Lane.Bulk, "the node didn't answer in time"));
+
+        cluster.RunUntil(() => cluster.HasOneLeader && !old.Leads());
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -12,9 +12,16 @@ internal sealed class CountingTransport(ITransport inner) : ITransport
     /// <summary>What the simulated network has allocated for the frames, within the node's turns.</summary>
     public long Allocated { get; private set; }
 
+    /// <summary>Lets a test report what only a real transport notices.</summary>
+    public List<IPeerDialler> Diallers { get; } = [];
+
     public void Start(ITransportReceiver receiver) => inner.Start(receiver);
 
-    public IPeerLink Connect(string address, IPeerDialler dialler) => new Link(this, inner.Connect(address, dialler));
+    public IPeerLink Connect(string address, IPeerDialler dialler)
+    {
+        Diallers.Add(dialler);
+        return new Link(this, inner.Connect(address, dialler));
+    }
 
     public void Dispose() => inner.Dispose();
 
