@@ -13,6 +13,7 @@ public sealed class SampleTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Running_waiting_and_scheduled_jobs_are_done_after_the_leader_is_killed()
     {
         await using var sample = new SampleReadme("JobQueue");
@@ -28,6 +29,7 @@ public sealed class SampleTests
     }
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task Leases_hold_and_end_and_tokens_grow_after_the_leader_is_killed()
     {
         await using var sample = new SampleReadme("Locks");

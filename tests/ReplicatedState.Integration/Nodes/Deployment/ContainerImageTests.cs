@@ -5,6 +5,7 @@ using YamlDotNet.Serialization;
 namespace ReplicatedState.Integration.Nodes.Deployment;
 
 [Collection(nameof(PackedFeed))]
+[Trait("Category", "Long")]
 public sealed class ContainerImageTests(PackedFeed feed, Images images)
 {
     private const string Data = "/home/app/data";
@@ -14,7 +15,6 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
     [InlineData("JobQueue", "/jobs?recipient=ann@example.org")]
     [InlineData("Locks", "/locks/report?owner=ann&seconds=5")]
     [InlineData("Monitoring", "/consensus/apply")]
-    [Trait("Category", "Long")]
     public async Task A_sample_serves_as_process_1_without_root_and_ends_on_sigterm(string sample, string command)
     {
         Image image = await images.OfSampleAsync(sample);
@@ -33,7 +33,6 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
     }
 
     [SkippableFact]
-    [Trait("Category", "Long")]
     public async Task The_image_of_the_bank_starts_its_demonstration()
     {
         Image image = await images.OfSampleAsync("Bank");
