@@ -26,6 +26,8 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private readonly ShardGroups _groups;
     private readonly Lock _turn = new();
     private IWakeHandle? _wake;
+    private ExecutionContext? _context;
+    private bool _leftWork;
     private long _frameBytes;
     private bool _wasCallAlone;
     private bool _closed;
@@ -142,6 +144,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         lock (_turn)
         {
+            _context ??= ExecutionContext.Capture();
             if (!_node.IsStopped)
             {
                 ReadOnlySpan<ShardMail> mails = _mailbox.Drain();
@@ -170,7 +173,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>
     /// Runs a turn on a thread that brings mail and takes no <see cref="Handoff"/>, such as one of the pool. Ticks, applying and rare mail
-    /// are left to the shard's thread, with its stack and its culture. Returns false if work is left for it.
+    /// are left to the shard's thread, with its stack. Returns false if work is left for it.
     /// </summary>
     private bool TryTurnHere()
     {
@@ -178,14 +181,23 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
             return false;
         try
         {
-            return !_node.IsStopped
-                && _mailbox.DrainIfAll(static mail => mail.Kind is ShardMailKind.Frame or ShardMailKind.Request) is [_, ..] mails
-                && !TurnOrFail(mails, isActorThread: false);
+            if (_context is null || _node.IsStopped)
+                return false;
+
+            // The turn answers other callers' queries, which must not see this caller's user, trace or log scopes.
+            ExecutionContext.Run(_context, static shard => ((Shard)shard!).TurnForCallsAndFrames(), this);
+            return !_leftWork;
         }
         finally
         {
             _turn.Exit();
         }
+    }
+
+    private void TurnForCallsAndFrames()
+    {
+        ReadOnlySpan<ShardMail> mails = _mailbox.DrainIfAll(static mail => mail.Kind is ShardMailKind.Frame or ShardMailKind.Request);
+        _leftWork = mails.IsEmpty || TurnOrFail(mails, isActorThread: false);
     }
 
     private bool TurnOrFail(ReadOnlySpan<ShardMail> mails, bool isActorThread)

@@ -73,6 +73,33 @@ public sealed class ThreadedNodeTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_turn_on_a_callers_thread_sees_none_of_its_async_locals(bool suppressesFlow)
+    {
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        var clock = new TurnCountingClock();
+        ReplicatedNode node = NewNode(scheduler, clock);
+        node.Start();
+        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        long before = TurnCountingClock.TurnsOfThisThread;
+        clock.User.Value = "alice";
+
+        using var patience = new CancellationTokenSource(Patience);
+        using AsyncFlowControl? flow = suppressesFlow ? ExecutionContext.SuppressFlow() : null;
+        while (TurnCountingClock.TurnsOfThisThread < before + 5)
+        {
+            patience.Token.ThrowIfCancellationRequested();
+            using WaitedCall call = WaitedCall.Command("tally");
+            node.Submit(call);
+            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
+        }
+
+        Assert.Null(clock.UserSeenInTurn);
+        Assert.Equal("alice", clock.User.Value);
+    }
+
     [Fact]
     public async Task A_wake_up_is_never_lost_however_it_races_with_parking()
     {
@@ -173,11 +200,17 @@ public sealed class ThreadedNodeTests
         [field: ThreadStatic]
         public static long TurnsOfThisThread { get; private set; }
 
+        public AsyncLocal<string> User { get; } = new();
+
+        public string? UserSeenInTurn { get; private set; }
+
         public long WallMs
         {
             get
             {
                 TurnsOfThisThread++;
+                if (User.Value is { } user)
+                    UserSeenInTurn = user;
                 return _clock.WallMs;
             }
         }
