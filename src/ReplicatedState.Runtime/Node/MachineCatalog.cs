@@ -7,6 +7,9 @@ internal sealed class MachineCatalog(IReadOnlyList<MachineRegistration> registra
 {
     private static readonly StateMachineDefinition SystemDefinition = StateMachineDefinition.Of<SystemMachine>();
 
+    /// <summary>An array, because every command looks its machine up, and the list's enumerator would be an allocation.</summary>
+    private readonly StateMachineDefinition[] _definitions = [.. registrations.Select(static machine => machine.Definition)];
+
     /// <summary>The application's machine instances.</summary>
     public IReadOnlyList<MachineRegistration> Registrations => registrations;
 
@@ -15,10 +18,10 @@ internal sealed class MachineCatalog(IReadOnlyList<MachineRegistration> registra
     {
         if (machine == SystemMachine.MachineName)
             return SystemDefinition;
-        foreach (MachineRegistration registration in registrations)
+        foreach (StateMachineDefinition definition in _definitions)
         {
-            if (registration.Definition.Manifest.Name == machine)
-                return registration.Definition;
+            if (definition.Manifest.Name == machine)
+                return definition;
         }
 
         return null;

@@ -168,7 +168,7 @@ public sealed class HotPathTests(ITestOutputHelper output)
     [Theory]
     [InlineData(RequestKind.Command)]
     [InlineData(RequestKind.Query)]
-    public void A_command_on_the_leader_allocates_almost_nothing(RequestKind kind)
+    public void A_call_on_the_leader_allocates_almost_nothing_from_its_submission_to_its_reply(RequestKind kind)
     {
         var clock = new VirtualClock();
         var random = new SeededRandom(5);
@@ -226,14 +226,16 @@ public sealed class HotPathTests(ITestOutputHelper output)
         // most one.
         for (int window = 0; window < 3; window++)
         {
-            long before = measuring.Allocated;
+            long before = Allocated();
             Run(node, manual, calls, Rounds);
-            perCall = Math.Min(perCall, (double)(measuring.Allocated - before) / (Rounds * calls.Length));
+            perCall = Math.Min(perCall, (double)(Allocated() - before) / (Rounds * calls.Length));
         }
 
         output.WriteLine($"allocated per {kind}: {perCall:0.00} bytes; since the start: {measuring.Describe()}");
         Assert.InRange(perCall, 0, 0.5);
         Assert.True(measured > Rounds * calls.Length, "The calls weren't measured.");
+
+        long Allocated() => measuring.Allocated + calls.Sum(call => call.AllocatedToSubmit);
     }
 
     private static void Run(ReplicatedNode node, ManualScheduler scheduler, Call[] calls, int rounds)
@@ -255,12 +257,16 @@ public sealed class HotPathTests(ITestOutputHelper output)
 
         public bool IsOk { get; private set; }
 
+        public long AllocatedToSubmit { get; private set; }
+
         public void Send(ReplicatedNode node)
         {
             IsOk = false;
             Kind = kind;
             Payload = new Payload(_slab, 0, Add.Length);
+            long before = GC.GetAllocatedBytesForCurrentThread();
             node.Submit(this);
+            AllocatedToSubmit += GC.GetAllocatedBytesForCurrentThread() - before;
         }
 
         public string? Trouble { get; private set; }
