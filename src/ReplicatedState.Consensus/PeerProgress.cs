@@ -29,4 +29,7 @@ public readonly record struct PeerProgress(
 
     /// <summary>The priority that the member has last reported.</summary>
     public int Priority { get; init; }
+
+    /// <summary>When the last report of <see cref="WallClockMs"/> arrived, by the leader's monotonic clock.</summary>
+    public long ClockReportedAtMs { get; init; }
 }

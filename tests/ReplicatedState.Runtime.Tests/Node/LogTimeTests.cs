@@ -130,6 +130,54 @@ public sealed class LogTimeTests
         Assert.Equal(0, cluster.Leader.Log.Count("wall clocks are further"));
     }
 
+    [Fact]
+    public void A_voter_whose_last_report_was_late_raises_no_alarm_while_it_is_silent()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode paused = cluster.Nodes.First(node => node != leader);
+        paused.WallSkewMs = -2_000; // the leader can't tell this from a report that took two seconds
+        cluster.RunFor(2 * TestCluster.Raft.HeartbeatIntervalMs);
+
+        cluster.Network.Cut(paused.Address, leader.Address);
+        cluster.RunFor(5 * TestCluster.Raft.ElectionTimeoutMaxMs);
+
+        Assert.Equal(0, leader.Log.Count("wall clocks are further"));
+    }
+
+    [Fact]
+    public void Late_reports_of_silent_voters_raise_no_alarm_about_the_leaders_clock()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { CheckQuorum = false });
+        TestNode leader = cluster.Leader;
+        List<TestNode> followers = cluster.Nodes.FindAll(node => node != leader);
+        followers.ForEach(follower => follower.WallSkewMs = -2_000);
+        cluster.RunFor(2 * TestCluster.Raft.HeartbeatIntervalMs);
+
+        followers.ForEach(follower => cluster.Network.Cut(follower.Address, leader.Address));
+        cluster.RunFor(5 * TestCluster.Raft.ElectionTimeoutMaxMs);
+
+        Assert.True(leader.Leads());
+        Assert.Equal(0, leader.Log.Count("wall clocks are further"));
+    }
+
+    [Theory]
+    [InlineData(-2_000)]
+    [InlineData(2_000)]
+    public void A_wrong_clock_raises_the_alarm_while_another_voter_is_down(int skewMs)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        List<TestNode> followers = cluster.Nodes.FindAll(node => node != leader);
+        followers[0].WallSkewMs = Math.Sign(skewMs) * 100; // its last report stays the median
+        cluster.RunFor(2 * TestCluster.Raft.HeartbeatIntervalMs);
+        followers[0].Kill();
+
+        followers[1].WallSkewMs = skewMs;
+
+        cluster.RunUntil(() => leader.Group()!.ClockAlarm?.Contains(followers[1].Name, StringComparison.Ordinal) == true);
+    }
+
     private static ulong[] LastIndexes(TestCluster cluster) =>
         [.. cluster.Nodes.SelectMany(node => node.Running!.Status.Groups).OrderBy(group => group.Group).Select(group => group.LastIndex)];
 

@@ -19,7 +19,7 @@ internal sealed class LogTime(
     private const int ExpiryIntervalMsMin = 1000;
 
     private readonly VoterClocks _clocks = new(node.Options.Raft.MaxClockSkewMs, node.Options.Raft.ElectionTimeoutMaxMs);
-    private readonly List<(RaftId Voter, long? ClockMs)> _readings = [];
+    private readonly List<VoterClock> _readings = [];
     private long _nextExpiryEntryMs;
 
     /// <summary>What is wrong with the clocks of the group's voters; null while they agree. Only the leader knows.</summary>
@@ -28,10 +28,10 @@ internal sealed class LogTime(
     /// <summary>By how many milliseconds a voter's wall clock was ahead of the median at the last look; null if it isn't known.</summary>
     public long? SkewOf(RaftId voter)
     {
-        foreach ((RaftId known, long? clockMs) in _readings)
+        foreach (VoterClock clock in _readings)
         {
-            if (known == voter)
-                return clockMs - _clocks.MedianMs;
+            if (clock.Voter == voter)
+                return clock.WallMs - _clocks.MedianMs;
         }
 
         return null;
@@ -49,7 +49,11 @@ internal sealed class LogTime(
         CoreStatus status = core.Status;
         _readings.Clear();
         foreach (RaftId voter in status.Configuration.Voters)
-            _readings.Add((voter, voter == node.Identity.RaftId ? core.Clock.WallMs : core.ProgressOf(voter)?.WallClockMs));
+        {
+            if (core.ProgressOf(voter) is { WallClockMs: { } wallMs } progress)
+                _readings.Add(new VoterClock(voter, wallMs, progress.ClockReportedAtMs));
+        }
+
         if (_clocks.Look(_readings, nowMs))
             node.Log.ClocksChanged(Alarm ?? $"Group {group.Id} ({group.Name}): the clocks of all voters agree again.");
         ProposeTickIfDue(status.Last.Index, nowMs);

@@ -6,8 +6,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// The wall clocks of a group's voters, as the leader knows them: their median, and the voters whose clocks are too far from it.
 /// </summary>
 /// <remarks>
-/// A voter's clock is known from its last report, advanced by the leader's monotonic clock. A report is late by as much as the network or a
-/// pause took. So a clock raises an alarm only if it was wrong at every look for a while.
+/// A report is late by as much as the network or a pause took. So a clock raises an alarm only if it was wrong at every look for a while,
+/// and if both the clock and the median were reported again after that while.
 /// </remarks>
 internal sealed class VoterClocks(long skewMsMax, long patienceMs)
 {
@@ -25,22 +25,26 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
     public IReadOnlyDictionary<RaftId, long> Alarms => _alarms;
 
     /// <summary>Updates the median and the alarms; true if the set of alarms has changed.</summary>
-    /// <param name="clocks">The voters' clocks in Unix milliseconds; null if not known.</param>
+    /// <param name="clocks">The voters whose clocks are known.</param>
     /// <param name="nowMs">The monotonic clock.</param>
-    public bool Look(List<(RaftId Voter, long? ClockMs)> clocks, long nowMs)
+    public bool Look(List<VoterClock> clocks, long nowMs)
     {
         _known.Clear();
-        foreach ((_, long? clock) in clocks)
-        {
-            if (clock is { } value)
-                _known.Add(value);
-        }
-
+        foreach (VoterClock clock in clocks)
+            _known.Add(clock.WallMs);
         _known.Sort();
         MedianMs = _known.Count == 0 ? null : _known[(_known.Count - 1) / 2];
-        bool changed = _alarms.Count > 0 && ClearFormerVoters(clocks);
-        foreach ((RaftId voter, long? clock) in clocks)
-            changed |= Judge(voter, clock, nowMs);
+
+        long medianReportedAtMs = long.MinValue;
+        foreach (VoterClock clock in clocks)
+        {
+            if (IsRight(clock))
+                medianReportedAtMs = Math.Max(medianReportedAtMs, clock.ReportedAtMs);
+        }
+
+        bool changed = _wrongSinceMs.Count > 0 && ClearFormerVoters(clocks);
+        foreach (VoterClock clock in clocks)
+            changed |= IsRight(clock) ? Clear(clock.Voter) : Suspect(clock, Math.Min(clock.ReportedAtMs, medianReportedAtMs), nowMs);
         return changed;
     }
 
@@ -52,23 +56,23 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
         MedianMs = null;
     }
 
-    private bool ClearFormerVoters(List<(RaftId Voter, long? ClockMs)> clocks)
+    private bool ClearFormerVoters(List<VoterClock> clocks)
     {
         bool changed = false;
-        foreach (RaftId gone in _alarms.Keys.Except(clocks.Select(static clock => clock.Voter)).ToList())
+        foreach (RaftId gone in _wrongSinceMs.Keys.Except(clocks.Select(static clock => clock.Voter)).ToList())
             changed |= Clear(gone);
         return changed;
     }
 
-    private bool Judge(RaftId voter, long? clock, long nowMs)
+    private bool IsRight(in VoterClock clock) => skewMsMax == 0 || Math.Abs(clock.WallMs - MedianMs!.Value) <= skewMsMax;
+
+    private bool Suspect(in VoterClock clock, long confirmedAtMs, long nowMs)
     {
-        if (skewMsMax == 0 || clock is not { } value || Math.Abs(value - MedianMs!.Value) <= skewMsMax)
-            return Clear(voter);
-        _wrongSinceMs.TryAdd(voter, nowMs);
-        if (nowMs - _wrongSinceMs[voter] < patienceMs)
+        _wrongSinceMs.TryAdd(clock.Voter, nowMs);
+        bool isNew = !_alarms.ContainsKey(clock.Voter);
+        if (isNew && confirmedAtMs - _wrongSinceMs[clock.Voter] < patienceMs)
             return false;
-        bool isNew = !_alarms.ContainsKey(voter);
-        _alarms[voter] = value - MedianMs!.Value;
+        _alarms[clock.Voter] = clock.WallMs - MedianMs!.Value;
         return isNew;
     }
 
