@@ -56,7 +56,9 @@ public sealed partial class RaftCore
         if (_halted || _role != RaftRole.Leader)
             return;
         BecomeFollower(_term, RaftId.None);
-        _electionTimeoutTicks = 3 * _config.ElectionTicksMax;
+
+        // Not the election timeout: a split vote of the others would start a term and reset that, and the longer log would win.
+        _resignedTicksLeft = 3 * _config.ElectionTicksMax;
     }
 
     /// <summary>

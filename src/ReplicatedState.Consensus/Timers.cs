@@ -8,6 +8,7 @@ public sealed partial class RaftCore
     private int _campaigns;
     private int _heartbeatElapsed;
     private int _abstainTicksLeft;
+    private int _resignedTicksLeft;
 
     /// <summary>The election timeout in ticks, drawn anew for each wait. Scenarios may set it.</summary>
     internal int ElectionTimeoutTicks
@@ -27,6 +28,8 @@ public sealed partial class RaftCore
             return;
         if (_abstainTicksLeft > 0)
             _abstainTicksLeft--;
+        if (_resignedTicksLeft > 0)
+            _resignedTicksLeft--;
         ExpireForwardedReads();
         _electionElapsed++;
         if (_role == RaftRole.Leader)
@@ -34,6 +37,7 @@ public sealed partial class RaftCore
         else if (_electionElapsed >= _electionTimeoutTicks + PriorityDelayTicks
             && _config.MayCampaign
             && _abstainTicksLeft == 0
+            && _resignedTicksLeft == 0
             && MayCampaign
             && !IsPromisedElsewhere(_config.Self))
             StartElection(leadershipTransfer: false);

@@ -172,6 +172,28 @@ public sealed class PriorityTests
         Assert.True(cluster[2].IsLeader || cluster[3].IsLeader);
     }
 
+    [Fact]
+    public void A_leader_that_resigned_waits_through_failed_elections_and_campaigns_in_the_end()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        ulong term = leader.Status.HardState.Term;
+        cluster.Drop = m => m.Kind == MessageKind.VoteResponse && m.To.Value != 1;
+
+        leader.Core.Resign();
+        leader.Pump();
+        for (int i = 1; i < 3 * leader.Config.ElectionTicksMax; i++)
+        {
+            cluster.Tick();
+            Assert.Equal(RaftRole.Follower, leader.Status.Role);
+        }
+
+        Assert.True(leader.Status.HardState.Term > term);
+        for (int i = 0; i < 1000 && !leader.IsLeader; i++)
+            cluster.Tick();
+        Assert.True(leader.IsLeader);
+    }
+
     private static int RefusedTicks(TestCluster cluster, int ticks)
     {
         int refused = 0;

@@ -92,6 +92,8 @@ internal sealed class TestNode
         return result;
     }
 
+    public CoreConfig Config => _config;
+
     public ulong ConfigIndex => Core.ConfigurationIndex;
 
     /// <summary>The configurations that the log holds, by index.</summary>

@@ -56,6 +56,33 @@ public sealed class LostEntryLaneTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(3, 5)]
+    [InlineData(5, 0)]
+    public void Where_all_links_lose_large_packets_a_large_command_costs_one_leader_and_small_ones_go_on(int size, int priority)
+    {
+        var cluster = new TestCluster(size);
+        cluster.Nodes[0].Options = cluster.Nodes[0].Options with { Raft = TestCluster.Raft with { Priority = priority } };
+        cluster.Nodes.ForEach(node => node.Start());
+        cluster.RunUntil(() => cluster.IsSettled && (priority == 0 || cluster.Nodes[0].Leads()));
+        cluster.RunFor(TimeoutMs);
+        cluster.Network.Judge = (_, _, lane, frame) => lane == Lane.Bulk && frame.Length > 1000 ? FrameFate.Breaks : FrameFate.Arrives;
+
+        for (int resigned = 1; resigned <= size + 1; resigned++)
+        {
+            cluster.Leader.Command(Tally.Add(new string('a', 1000), 1));
+            cluster.RunFor(30 * TimeoutMs);
+
+            Assert.Equal(resigned, cluster.Nodes.Sum(node => node.Log.Count(Resignation)));
+            TestCall small = cluster.Leader.Command(Tally.Add("b", 1));
+            cluster.RunUntil(() => small.IsComplete);
+            Assert.Equal(ReplyStatus.Ok, small.Status);
+        }
+
+        cluster.AssertReplicasBecomeEqual();
+    }
+
     [Fact]
     public void A_leader_whose_connections_for_entries_cannot_be_opened_resigns()
     {
