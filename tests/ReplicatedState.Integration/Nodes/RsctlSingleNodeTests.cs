@@ -1,9 +1,14 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore;
+using ReplicatedState.AspNetCore.Tests.Security;
 
 namespace ReplicatedState.Integration.Nodes;
 
@@ -85,6 +90,32 @@ public sealed class RsctlSingleNodeTests : IDisposable
     private static async Task<long> AddAsync(WebApplication node, string machine, long amount) =>
         (await node.Services.GetRequiredService<IConsensusService>().ForGroup(machine)
             .ApplyAsync("Add", new JsonObject { ["amount"] = amount })).Result.GetInt64();
+
+    [Fact]
+    public async Task The_address_of_a_trusted_certificates_issuer_is_not_fetched()
+    {
+        using var downloads = new TcpListener(IPAddress.Loopback, 0);
+        using var node = new TcpListener(IPAddress.Loopback, 0);
+        downloads.Start();
+        node.Start();
+        using var authority = new TestAuthority { Url = $"http://{downloads.LocalEndpoint}/ca.cer" };
+        using X509Certificate2 certificate = X509Certificate2.CreateFromPemFile(authority.Issue("n1.pem", ["n1"]));
+
+        Task<Rsctl.Result> run = Rsctl.RunWithAsync([], "status", "-e", $"https://{node.LocalEndpoint}", "--ca-file", authority.CaFile);
+        using (TcpClient connection = await node.AcceptTcpClientAsync().WaitAsync(Eventually.Patience))
+        {
+            node.Stop();
+            await using var tls = new SslStream(connection.GetStream());
+            await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = SslStreamCertificateContext.Create(certificate, null, offline: true),
+            });
+            Assert.StartsWith("GET ", await new StreamReader(tls).ReadLineAsync(), StringComparison.Ordinal);
+        }
+
+        await run;
+        Assert.False(downloads.Pending());
+    }
 
     private Task<Rsctl.Result> RunAsync(params string[] arguments) =>
         Rsctl.RunWithAsync([("RSCTL_ENDPOINT", $"127.0.0.1:{_port}/ops/")], arguments);
