@@ -31,11 +31,10 @@ foreach (Cluster cluster in clusters)
 
 foreach (Cluster cluster in clusters)
 {
-    // Writes every key, and lets the just-in-time compiler finish.
-    Console.Error.WriteLine($"warming up {cluster.Name}");
-    await Load.MeasureAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(20));
+    // The first step also writes every key.
+    await WarmUpAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(7));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
-        await Load.MeasureAsync(cluster, step, TimeSpan.FromSeconds(5));
+        await WarmUpAsync(cluster, step, TimeSpan.FromSeconds(2));
 }
 
 for (int round = 1; round <= rounds; round++)
@@ -70,6 +69,15 @@ for (int round = 1; round <= rounds; round++)
 table.Print();
 ratios.Print();
 return 0;
+
+// The just-in-time compiler shares the cores with the load, and needs a minute on a slow machine. So no fixed time is enough.
+static async Task WarmUpAsync(Cluster cluster, Step step, TimeSpan slice)
+{
+    var rates = new List<double>();
+    while (rates.Count < 3 || rates[^2..].Max() > 1.05 * rates[..^2].Max())
+        rates.Add((await Load.MeasureAsync(cluster, step, slice)).PerSecond);
+    Console.Error.WriteLine($"warming up, {step}, {cluster.Name}: {string.Join(", ", rates.Select(rate => $"{rate:F0}"))}/s");
+}
 
 // A shared machine changes its speed within seconds, so the turns are short, and their order changes.
 async Task<IEnumerable<(Cluster, Load)>> MeasureInTurnsAsync(Step step)
