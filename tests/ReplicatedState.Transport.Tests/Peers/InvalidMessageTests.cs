@@ -57,17 +57,14 @@ public sealed class InvalidMessageTests
     {
         await using NodeHost host = await NodeHost.StartAsync(configure: options => options.MaxMessageSize = 64 * 1024);
         host.Transport.Start(new RecordingReceiver());
-        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}", new GrpcChannelOptions { MaxSendMessageSize = null });
-        using AsyncDuplexStreamingCall<byte[], byte[]> call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(Control, null, default);
+        using var http = new HttpClient { DefaultRequestVersion = new(2, 0), DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact };
 
-        byte[] message = new Frames { Data = { ByteString.CopyFrom(new byte[65 * 1024]) } }.ToByteArray();
-        var error = await Assert.ThrowsAsync<RpcException>(async () =>
-        {
-            // The length at the start is enough to refuse the message, possibly while the rest is still being written.
-            await call.RequestStream.WriteAsync(message);
-            await call.ResponseStream.MoveNext(default);
-        });
-        Assert.Equal(StatusCode.ResourceExhausted, error.StatusCode);
+        // Only the prefix of a message of 65 KiB. A gRPC client that still writes the rest may report its cancelled write instead.
+        using var prefix = new ByteArrayContent([0, 0, 1, 4, 0]) { Headers = { ContentType = new("application/grpc") } };
+        using HttpResponseMessage response = await http.PostAsync(new Uri($"http://{host.Address}{Control.FullName}"), prefix);
+
+        string status = response.Headers.Concat(response.TrailingHeaders).Single(header => header.Key == "grpc-status").Value.Single();
+        Assert.Equal(StatusCode.ResourceExhausted, Enum.Parse<StatusCode>(status));
     }
 
     [Fact]
