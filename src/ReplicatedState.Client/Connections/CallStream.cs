@@ -45,6 +45,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     private int _messageSizeMax = int.MaxValue;
     private bool _sweeping;
     private bool _closed;
+    private volatile string? _endReason;
     private bool _retired;
     private volatile bool _isThroughGateway;
     private volatile bool _isNodeUnavailable;
@@ -73,6 +74,9 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
                 return _closed;
         }
     }
+
+    /// <summary>Why the stream has ended; null before.</summary>
+    public string? EndReason => _endReason;
 
     /// <summary>Whether a new connection to the same address may reach another node.</summary>
     public bool IsThroughGateway => _isThroughGateway;
@@ -182,7 +186,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
         {
             if (_closed)
                 return;
-            _closed = true;
+            (_closed, _endReason) = (true, reason);
             foreach ((ulong id, PendingReply pending) in _pending)
             {
                 if (refusal != ReplyStatus.Ok)

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Core;
+using Polly.CircuitBreaker;
 using Polly.Timeout;
 
 namespace ReplicatedState.Client.Connections;
@@ -26,6 +27,8 @@ internal static class ConnectionFailure
     /// <summary>Returns a message that names the cause of a failure.</summary>
     public static string Reason(Exception failure)
     {
+        if (failure is BrokenCircuitException { InnerException: { } lastFailure })
+            failure = lastFailure;
         for (Exception? cause = failure;
             cause is not null;
             cause = cause is RpcException rpc ? rpc.Status.DebugException : cause.InnerException)

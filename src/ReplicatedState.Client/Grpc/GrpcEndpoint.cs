@@ -78,9 +78,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        return Stream() is { } stream && stream.TrySend(request, cancellationToken, out ValueTask<EndpointReply> reply)
-            ? reply
-            : ValueTask.FromResult(EndpointReply.NotSent("the connection is closed"));
+        CallStream? stream = Stream();
+        if (stream is not null && stream.TrySend(request, cancellationToken, out ValueTask<EndpointReply> reply))
+            return reply;
+
+        // An opening can fail before the call that began it is queued.
+        return ValueTask.FromResult(EndpointReply.NotSent(stream?.EndReason ?? "the connection is closed"));
     }
 
     /// <inheritdoc/>

@@ -1,7 +1,9 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -107,6 +109,32 @@ public abstract class NodeChoiceTests(bool isTcp)
         NotLeaderException refusal = await Assert.ThrowsAsync<NotLeaderException>(() => QueryAsync(client));
 
         Assert.Matches($"can't reach it at {leader.Address}: the connection was refused.*advertise_client", refusal.Message);
+    }
+
+    [Theory]
+    [InlineData(true, "the connection was refused")]
+    [InlineData(false, "staging")]
+    public async Task An_attempt_names_the_cause_also_if_the_opening_failed_before_it_was_queued(bool isStopped, string cause)
+    {
+        NodeHost node = await StartAsync("staging", ScriptedNode.Echo());
+        await using NodeHost? running = isStopped ? null : node;
+        if (isStopped)
+            await node.DisposeAsync();
+
+        // An open circuit fails each opening at once.
+        var options = new ReplicatedStateClientOptions
+        {
+            ClusterId = "prod",
+            Resilience = { EnableCircuitBreaker = true, CircuitBreakerThreshold = 2 },
+        };
+        await using var endpoint = new GrpcEndpoint(node.Address, options, NullLogger<GrpcEndpoint>.Instance);
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            EndpointReply reply = await endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Query }, default);
+
+            Assert.Equal(Delivery.NotSent, reply.Delivery);
+            Assert.Contains(cause, reply.Message, StringComparison.Ordinal);
+        }
     }
 
     [Fact]
