@@ -44,7 +44,6 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     private long _silentAt;
     private int _messageSizeMax = int.MaxValue;
     private bool _sweeping;
-    private bool _closed;
     private volatile string? _endReason;
     private bool _retired;
     private volatile bool _isThroughGateway;
@@ -66,14 +65,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     }
 
     /// <summary>True if the stream has ended and accepts no more calls.</summary>
-    public bool IsClosed
-    {
-        get
-        {
-            lock (_gate)
-                return _closed;
-        }
-    }
+    public bool IsClosed => _endReason is not null;
 
     /// <summary>Why the stream has ended; null before.</summary>
     public string? EndReason => _endReason;
@@ -101,7 +93,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     {
         lock (_gate)
         {
-            if (_closed || _retired)
+            if (IsClosed || _retired)
             {
                 reply = default;
                 return false;
@@ -184,9 +176,9 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     {
         lock (_gate)
         {
-            if (_closed)
+            if (IsClosed)
                 return;
-            (_closed, _endReason) = (true, reason);
+            _endReason = reason;
             foreach ((ulong id, PendingReply pending) in _pending)
             {
                 if (refusal != ReplyStatus.Ok)
@@ -251,7 +243,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
                 bool isLast;
                 lock (_gate)
                 {
-                    if (_closed)
+                    if (IsClosed)
                         return;
                     message = _outgoing.Take();
                     isLast = _retired;
@@ -384,7 +376,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
             }
 
             _overdue.Clear();
-            _sweeping = _pending.Count > 0 && !_closed;
+            _sweeping = _pending.Count > 0 && !IsClosed;
             if (_sweeping)
                 _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
         }

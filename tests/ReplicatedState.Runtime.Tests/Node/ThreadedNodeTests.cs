@@ -20,9 +20,7 @@ public sealed class ThreadedNodeTests
     public async Task A_node_on_real_threads_answers_callers_of_many_threads_and_stops_cleanly()
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
-        ReplicatedNode node = NewNode(scheduler);
-        node.Start();
-        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        ReplicatedNode node = await StartLeaderAsync(scheduler);
         const int Callers = 4;
         const int Calls = 250;
         await Task.WhenAll(Enumerable.Range(0, Callers).Select(_ => Task.Factory.StartNew(
@@ -56,9 +54,7 @@ public sealed class ThreadedNodeTests
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
         var clock = new TurnCountingClock();
-        ReplicatedNode node = NewNode(scheduler, clock);
-        node.Start();
-        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        ReplicatedNode node = await StartLeaderAsync(scheduler, clock);
         long before = TurnCountingClock.TurnsOfThisThread;
 
         // A shard that is still awake takes the command itself, so not every call has a turn.
@@ -80,9 +76,7 @@ public sealed class ThreadedNodeTests
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
         var clock = new TurnCountingClock();
-        ReplicatedNode node = NewNode(scheduler, clock);
-        node.Start();
-        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        ReplicatedNode node = await StartLeaderAsync(scheduler, clock);
         long before = TurnCountingClock.TurnsOfThisThread;
         clock.User.Value = "alice";
 
@@ -140,7 +134,15 @@ public sealed class ThreadedNodeTests
         Assert.Equal(0, deep.LeftMiB);
     }
 
-    private static ReplicatedNode NewNode(IScheduler scheduler, IClock? clock = null) => new(
+    private static async Task<ReplicatedNode> StartLeaderAsync(IScheduler scheduler, IClock? clock = null)
+    {
+        ReplicatedNode node = NewNode(scheduler, clock);
+        node.Start();
+        await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
+        return node;
+    }
+
+    private static ReplicatedNode NewNode(IScheduler scheduler, IClock? clock) => new(
         new NodeOptions
         {
             Name = "n1",

@@ -59,9 +59,20 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
     private bool ClearFormerVoters(List<VoterClock> clocks)
     {
         bool changed = false;
-        foreach (RaftId gone in _wrongSinceMs.Keys.Except(clocks.Select(static clock => clock.Voter)).ToList())
-            changed |= Clear(gone);
+        foreach (RaftId suspect in _wrongSinceMs.Keys)
+            changed |= !Contains(clocks, suspect) && Clear(suspect);
         return changed;
+    }
+
+    private static bool Contains(List<VoterClock> clocks, RaftId voter)
+    {
+        foreach (VoterClock clock in clocks)
+        {
+            if (clock.Voter == voter)
+                return true;
+        }
+
+        return false;
     }
 
     private bool IsRight(in VoterClock clock) => skewMsMax == 0 || Math.Abs(clock.WallMs - MedianMs!.Value) <= skewMsMax;
