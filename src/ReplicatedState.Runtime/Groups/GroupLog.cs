@@ -12,6 +12,9 @@ namespace ReplicatedState.Runtime.Groups;
 /// </remarks>
 internal sealed class GroupLog : ILogReader
 {
+    /// <summary>Unapplied entries are read again soon, so this many times more of them stay. The byte limit holds for all.</summary>
+    private const int UnappliedTimesMax = 8;
+
     private readonly GroupId _group;
     private readonly ILogStore _store;
     private readonly int _entriesMax;
@@ -52,8 +55,6 @@ internal sealed class GroupLog : ILogReader
 
     /// <summary>The size of the entries in memory, as the byte limits count it.</summary>
     public long CachedBytes => _cachedBytes;
-
-    private bool IsOverLimit => CachedEntries > _entriesMax || _cachedBytes > _bytesMax;
 
     public ulong TermAt(ulong index) => index >= Base.Index && index <= LastIndex ? _terms.TermAt(index) : throw OutOfRange(index);
 
@@ -134,10 +135,11 @@ internal sealed class GroupLog : ILogReader
     /// <summary>
     /// Removes the oldest entries beyond the limits from memory, if the store has them. Called when no message refers to the log's entries.
     /// </summary>
+    /// <param name="applied">The last applied index.</param>
     /// <param name="isTight">Whether the node lacks memory. Then all entries are removed that the store has.</param>
-    public void Trim(bool isTight = false)
+    public void Trim(ulong applied, bool isTight)
     {
-        while (_cachedFirst <= LastIndex && (_cachedFirst <= Base.Index || ((isTight || IsOverLimit) && _cachedFirst <= _written)))
+        while (_cachedFirst <= LastIndex && (_cachedFirst <= Base.Index || ((isTight || IsOverLimit(applied)) && _cachedFirst <= _written)))
             DropFirst();
         _fetched.Trim(FirstIndex, isTight);
     }
@@ -149,6 +151,9 @@ internal sealed class GroupLog : ILogReader
         while (_cachedFirst <= LastIndex)
             DropFirst();
     }
+
+    private bool IsOverLimit(ulong applied) =>
+        _cachedBytes > _bytesMax || CachedEntries > (long)_entriesMax * (_cachedFirst > applied ? UnappliedTimesMax : 1);
 
     private void Append(in Entry entry)
     {

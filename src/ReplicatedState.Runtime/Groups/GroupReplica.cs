@@ -146,7 +146,7 @@ internal sealed class GroupReplica
     /// </summary>
     public void EndTurn()
     {
-        Parts.Log.Trim(_services.Memory.IsTight);
+        Parts.Log.Trim(Parts.Machine.Applied, _services.Memory.IsTight);
         Parts.Telemetry.OnApplied(Parts.Machine.Applied);
     }
 

@@ -138,7 +138,7 @@ internal sealed class RehearsalReplica : IApplyObserver, IDisposable
                 Apply(through);
         }
 
-        _log.Trim();
+        _log.Trim(_machine.AppliedIndex, isTight: false);
     }
 
     private void Write(Persist operation)

@@ -49,6 +49,31 @@ public sealed class LogFetchTests : IDisposable
     }
 
     [Fact]
+    public void A_burst_larger_than_the_cache_is_replicated_and_applied_without_reading_the_store()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { LogCacheSize = 64 });
+        foreach (TestNode node in cluster.Nodes)
+            node.Actors.Hold(name => name == "log fetcher");
+        TestCall[] burst = [.. Enumerable.Range(0, 500).Select(_ => cluster.Leader.Command(Tally.Add("a", 1)))];
+        cluster.RunUntil(() => burst.All(call => call.IsComplete));
+        Assert.All(burst, call => Assert.Equal(ReplyStatus.Ok, call.Status));
+    }
+
+    [Theory]
+    [InlineData(1000, 64)]
+    [InlineData(900, 100)]
+    [InlineData(0, 8 * 64)]
+    public void Unapplied_entries_stay_in_memory_up_to_eight_times_the_size_of_the_cache(ulong applied, int cached)
+    {
+        GroupLog log = Open(1);
+        Persist burst = EntriesFrom(2, [.. Enumerable.Repeat(1UL, 999)]);
+        log.Take(burst);
+        log.OnWritten(burst.Token, 1000);
+        log.Trim(applied, isTight: false);
+        Assert.Equal(cached, log.CachedEntries);
+    }
+
+    [Fact]
     public void A_fetch_that_a_truncation_overtakes_never_shows_the_old_entries()
     {
         GroupLog log = Open(1, 1, 1);
@@ -58,7 +83,7 @@ public sealed class LogFetchTests : IDisposable
         log.Take(overwrite);
         _store.Write(default, overwrite);
         log.OnWritten(overwrite.Token, 3);
-        log.Trim(isTight: true);
+        log.Trim(applied: 0, isTight: true);
         Assert.False(log.Prefetch(2));
         _fetches[1].Run(_store);
         _fetches.ForEach(log.OnFetched);
