@@ -223,7 +223,7 @@ internal static class ClientEmitter
     /// </summary>
     private static void EmitCompletion(CodeWriter code, CallModel call, CodecCalls codecs)
     {
-        string builder = $"global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder{(call.Result is null ? "" : "<>")}";
+        string builder = $"global::ReplicatedState.CallTaskBuilder{(call.Result is null ? "" : "<>")}";
         code.Separate();
         code.Line($"[global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof({builder}))]");
         using (code.Open($"private static async {Result(call)} Complete{call.Envelope()}({ValueTask}<{Reply}> pending)"))

@@ -79,7 +79,7 @@ public class ArchiveClient : IArchiveClient
         return CompleteAddCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder))]
     private static async global::System.Threading.Tasks.ValueTask CompleteAddCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -114,7 +114,7 @@ public class ArchiveClient : IArchiveClient
         return CompleteCountQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.Linearizable, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<int> CompleteCountQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);

@@ -66,7 +66,7 @@ public class CounterClient : ICounterClient
         return CompleteAddCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<long> CompleteAddCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -96,7 +96,7 @@ public class CounterClient : ICounterClient
         return CompleteValueQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.Linearizable, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<long> CompleteValueQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);

@@ -102,7 +102,7 @@ public class LibraryClient : ILibraryClient
         return CompleteAddCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder))]
     private static async global::System.Threading.Tasks.ValueTask CompleteAddCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -121,7 +121,7 @@ public class LibraryClient : ILibraryClient
         return CompleteAddAllCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<int> CompleteAddAllCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -151,7 +151,7 @@ public class LibraryClient : ILibraryClient
         return CompleteArrangeCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder))]
     private static async global::System.Threading.Tasks.ValueTask CompleteArrangeCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -167,7 +167,7 @@ public class LibraryClient : ILibraryClient
         return CompleteLendCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<global::Demo.Lending.Loan?> CompleteLendCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -197,7 +197,7 @@ public class LibraryClient : ILibraryClient
         return CompleteWaitCommand(_channel.CommandAsync(request, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder))]
     private static async global::System.Threading.Tasks.ValueTask CompleteWaitCommand(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -213,7 +213,7 @@ public class LibraryClient : ILibraryClient
         return CompleteCountQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.BoundedStaleness(global::System.TimeSpan.FromMilliseconds(5000L)), cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<int> CompleteCountQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -243,7 +243,7 @@ public class LibraryClient : ILibraryClient
         return CompleteCountByGenreQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.Linearizable, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<global::System.Collections.Generic.Dictionary<global::Demo.Lending.Genre, int>> CompleteCountByGenreQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -273,7 +273,7 @@ public class LibraryClient : ILibraryClient
         return CompleteFindQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.Local, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<global::Demo.Lending.Loan?> CompleteFindQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);
@@ -303,7 +303,7 @@ public class LibraryClient : ILibraryClient
         return CompleteSeenQuery(_channel.QueryAsync(request, consistency ?? global::ReplicatedState.ReadConsistency.Session, cancellationToken));
     }
 
-    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder<>))]
+    [global::System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(global::ReplicatedState.CallTaskBuilder<>))]
     private static async global::System.Threading.Tasks.ValueTask<int> CompleteSeenQuery(global::System.Threading.Tasks.ValueTask<global::ReplicatedState.ReplyBuffer> pending)
     {
         using global::ReplicatedState.ReplyBuffer reply = await pending.ConfigureAwait(false);

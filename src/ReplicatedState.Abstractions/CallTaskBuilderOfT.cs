@@ -1,19 +1,30 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
 
-namespace ReplicatedState.Client.Calls;
+namespace ReplicatedState;
 
-/// <summary>Builds the task of an asynchronous method of which thousands wait at once, and pools their state.</summary>
-/// <remarks><see cref="PoolingAsyncValueTaskMethodBuilder{T}"/> keeps only one object for each thread and core.</remarks>
-internal struct CallTaskBuilder<T>
+/// <summary>For generated code: builds the task of an asynchronous method of which thousands wait at once, and pools their state.</summary>
+/// <remarks>
+/// <see cref="PoolingAsyncValueTaskMethodBuilder{T}"/> keeps only one object for each thread and core. And it reuses the state of a task
+/// that is read before it is complete, which ends the process later. Here such a caller waits, as with a <see cref="Task{T}"/>.
+/// </remarks>
+/// <typeparam name="T">The method's result.</typeparam>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public struct CallTaskBuilder<T>
 {
     private const int PooledMax = 4096;
     private Source? _source;
     private T _result;
 
+    /// <summary>The method's task.</summary>
     public readonly ValueTask<T> Task => _source is null ? new(_result) : new(_source, _source.Core.Version);
 
+    internal readonly ValueTask TaskWithoutResult => _source is null ? default : new(_source, _source.Core.Version);
+
+    /// <summary>Creates a builder.</summary>
+    [SuppressMessage("Design", "CA1000", Justification = "The compiler requires it here.")]
     public static CallTaskBuilder<T> Create() => default;
 
     /// <summary>Runs the method up to its first wait. The standard builder keeps its async-locals from the caller.</summary>
@@ -21,8 +32,10 @@ internal struct CallTaskBuilder<T>
     public readonly void Start<TMethod>(ref TMethod method)
         where TMethod : IAsyncStateMachine => AsyncValueTaskMethodBuilder.Create().Start(ref method);
 
+    /// <summary>Never called by the compiler.</summary>
     public readonly void SetStateMachine(IAsyncStateMachine method) => throw new NotSupportedException();
 
+    /// <summary>Completes the task.</summary>
     public void SetResult(T result)
     {
         if (_source is null)
@@ -31,12 +44,15 @@ internal struct CallTaskBuilder<T>
             _source.Core.SetResult(result);
     }
 
+    /// <summary>Fails the task.</summary>
     public void SetException(Exception error) => (_source ??= new Source()).Core.SetException(error);
 
+    /// <summary>Continues the method after an awaiter.</summary>
     public void AwaitOnCompleted<TAwaiter, TMethod>(ref TAwaiter awaiter, ref TMethod method)
         where TAwaiter : INotifyCompletion
         where TMethod : IAsyncStateMachine => awaiter.OnCompleted(Suspend(ref method));
 
+    /// <summary>Continues the method after an awaiter.</summary>
     public void AwaitUnsafeOnCompleted<TAwaiter, TMethod>(ref TAwaiter awaiter, ref TMethod method)
         where TAwaiter : ICriticalNotifyCompletion
         where TMethod : IAsyncStateMachine => awaiter.UnsafeOnCompleted(Suspend(ref method));
@@ -55,11 +71,13 @@ internal struct CallTaskBuilder<T>
         return suspended.Resume;
     }
 
-    private class Source : IValueTaskSource<T>
+    private class Source : IValueTaskSource<T>, IValueTaskSource
     {
         public ManualResetValueTaskSourceCore<T> Core;
 
         public virtual T GetResult(short token) => Core.GetResult(token);
+
+        void IValueTaskSource.GetResult(short token) => GetResult(token);
 
         public ValueTaskSourceStatus GetStatus(short token) => Core.GetStatus(token);
 
@@ -77,15 +95,25 @@ internal struct CallTaskBuilder<T>
 
         public Action Resume { get; }
 
-        /// <summary>Only a result returns the object to the pool: a task that is read early or twice throws before that.</summary>
+        /// <summary>Only a result returns the object to the pool: a task that is read twice throws before that.</summary>
         public override T GetResult(short token)
         {
+            if (Core.GetStatus(token) == ValueTaskSourceStatus.Pending)
+                Block(token);
             T result = Core.GetResult(token);
             Core.Reset();
             Method = default;
             Context = null;
             ObjectPool<Suspended<TMethod>>.Return(this, PooledMax);
             return result;
+        }
+
+        /// <summary>Waits on a task, because the thread pool then adds threads at once.</summary>
+        private void Block(short token)
+        {
+            var done = new TaskCompletionSource();
+            Core.OnCompleted(static done => ((TaskCompletionSource)done!).SetResult(), done, token, ValueTaskSourceOnCompletedFlags.None);
+            done.Task.Wait();
         }
 
         private void MoveNext()

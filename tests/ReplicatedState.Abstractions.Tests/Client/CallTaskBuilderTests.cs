@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
-using ReplicatedState.Client.Calls;
 
-namespace ReplicatedState.Client.Tests.Calls;
+namespace ReplicatedState.Abstractions.Tests.Client;
 
 public sealed class CallTaskBuilderTests
 {
@@ -52,6 +51,29 @@ public sealed class CallTaskBuilderTests
 
         Assert.Equal((4, 10), (await call, _local.Value));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_caller_that_blocks_on_an_unfinished_call_waits_for_it(bool hasResult)
+    {
+#pragma warning disable CA2012, xUnit1031 // This misuse is the subject.
+        Action wait = hasResult ? Bind(DivideAsync(1)) : DiscardAsync().GetAwaiter().GetResult;
+        static Action Bind(ValueTask<int> call) => () => Assert.Equal(int.MaxValue, call.Result);
+#pragma warning restore CA2012, xUnit1031
+        Exception? failure = null;
+        var caller = new Thread(() => failure = Record.Exception(wait));
+
+        caller.Start();
+        SpinWait.SpinUntil(() => !caller.IsAlive || caller.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+        _gate.Open();
+        caller.Join();
+
+        Assert.Null(failure);
+    }
+
+    [AsyncMethodBuilder(typeof(CallTaskBuilder))]
+    private async ValueTask DiscardAsync() => await DivideAsync(1).ConfigureAwait(false);
 
     [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
     private async ValueTask<int> DivideAsync(int by)
