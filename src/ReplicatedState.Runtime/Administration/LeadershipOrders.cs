@@ -18,8 +18,16 @@ internal sealed class LeadershipOrders(NodeContext node, ClusterView view, Super
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica replica, long nowMs)
     {
         string? target = open.Order.Member;
+        if (!open.IsHandedOver)
+            open.SettledAtMs = nowMs + node.Options.Raft.ElectionTimeoutMinMs;
         if (open.Obstacle is { } refused)
-            return refused;
+        {
+            // The leader learns a few heartbeats late that a member has caught up.
+            if (nowMs >= open.SettledAtMs || !refused.Message.EndsWith(Succession.StillApplying, StringComparison.Ordinal))
+                return refused;
+            (open.Obstacle, open.RepeatAtMs) = (null, nowMs);
+        }
+
         if (target == node.Options.Name || (target is null && open.IsBegun && !open.IsHandedOver))
             return AdministrationOutcome.Done($"'{node.Options.Name}' leads the group '{replica.Description.Name}'.", replica.Status.Term);
         if (target is not null && view.State.MemberNamed(target) is null)

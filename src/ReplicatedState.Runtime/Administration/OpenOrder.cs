@@ -43,7 +43,10 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>ReplaceMember: the id that was proposed here.</summary>
     public RaftId Readmitted { get; set; }
 
-    /// <summary>ReplaceMember: the time from which on a stream to the recorded node proves that it runs.</summary>
+    /// <summary>
+    /// ReplaceMember: the time from which on a stream to the recorded node proves that it runs. TransferLeadership: the time from which on
+    /// the target's lag counts.
+    /// </summary>
     public long SettledAtMs { get; set; }
 
     /// <summary>ActivateVersion: the trial of the version on this node's replica, once it was begun.</summary>

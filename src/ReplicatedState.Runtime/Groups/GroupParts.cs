@@ -135,7 +135,7 @@ internal sealed class GroupParts
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
-        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch);
+        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch, CatchingUp);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);

@@ -75,7 +75,7 @@ internal sealed class GroupReplica
         if (message.Kind == MessageKind.HeartbeatResponse)
         {
             Parts.Comparison.OnClaim(message);
-            Parts.Succession.Lag.OnClaim(message.From, message.Applied.Index);
+            Parts.Succession.OnClaim(message.From, message.Applied.Index);
         }
 
         _core.Step(message);
@@ -93,7 +93,7 @@ internal sealed class GroupReplica
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
-        Parts.Succession.Lag.Look(_core.Status.Applied, nowMs);
+        Parts.Succession.Look(_core.Status.Applied, nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
         Parts.Time.Look(nowMs);

@@ -26,6 +26,19 @@ public sealed class CatchingUpTests
     }
 
     [Fact]
+    public void A_replica_that_needed_long_for_one_backlog_does_not_keep_up_at_the_start_of_the_next()
+    {
+        Hear(MessageKind.Append, commit: 50, atMs: 1000);
+        _replica.Look(applied: 0, nowMs: 1100);
+        Hear(MessageKind.Append, commit: 90, atMs: 6000);
+        _replica.Look(applied: 50, nowMs: 6000);
+        Assert.Equal((true, false), (_replica.HasCaughtUp, _replica.KeepsUp(withinMs: 1000)));
+
+        _replica.Look(applied: 90, nowMs: 6500);
+        Assert.True(_replica.KeepsUp(withinMs: 1000));
+    }
+
+    [Fact]
     public void Heartbeats_that_overtake_the_first_entries_do_not_make_a_replica_caught_up()
     {
         for (long nowMs = 1000; nowMs < 9000; nowMs += 100)

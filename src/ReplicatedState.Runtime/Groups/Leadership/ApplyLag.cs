@@ -6,25 +6,29 @@ namespace ReplicatedState.Runtime.Groups;
 /// Tells which members lag in applying. Such a member may have the whole log, but as the leader it would answer nothing until it has
 /// caught up.
 /// </summary>
-internal sealed class ApplyLag(int heartbeatMs)
+/// <param name="graceMs">How long after this replica the others may apply an entry, at least.</param>
+internal sealed class ApplyLag(long graceMs)
 {
-    /// <summary>A member names its last applied index in every second answer to a heartbeat.</summary>
-    private const int HeartbeatsBehind = 3;
-
     private readonly Dictionary<RaftId, (ulong Last, ulong Before)> _claimed = [];
     private (ulong Applied, long AtMs) _sample;
     private ulong _expected;
 
-    /// <summary>Notes the index in a member's answer to a heartbeat.</summary>
+    /// <summary>Notes the index in a member's answer to a heartbeat. Every second one is its last applied index.</summary>
     public void OnClaim(RaftId member, ulong index) => _claimed[member] = (index, _claimed.GetValueOrDefault(member).Last);
 
-    /// <summary>Notes what this replica has applied. A few heartbeats later it is expected of the others.</summary>
+    /// <summary>Notes what this replica has applied. After the grace period it is expected of the others.</summary>
     public void Look(ulong applied, long nowMs)
     {
-        if (nowMs - _sample.AtMs >= HeartbeatsBehind * (long)heartbeatMs)
+        if (nowMs - _sample.AtMs >= graceMs)
             (_expected, _sample) = (_sample.Applied, (applied, nowMs));
     }
 
     /// <summary>Whether a member is known to keep up.</summary>
     public bool KeepsUp(RaftId member) => _claimed.TryGetValue(member, out var claim) && Math.Max(claim.Last, claim.Before) >= _expected;
+
+    /// <summary>Whether a member is known to lag.</summary>
+    public bool Lags(RaftId member) => _claimed.ContainsKey(member) && !KeepsUp(member);
+
+    /// <summary>Forgets the members' answers, which only a leader gets.</summary>
+    public void Clear() => _claimed.Clear();
 }

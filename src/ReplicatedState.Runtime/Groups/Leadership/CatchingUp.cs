@@ -16,6 +16,7 @@ internal sealed class CatchingUp(long settleMs)
     private long _firstHeardAtMs = long.MaxValue;
     private long _heardAtMs;
     private long _goalAtMs;
+    private long _lastGoalTookMs;
     private ulong _goal;
     private ulong _offered;
     private bool _hasGoal;
@@ -32,6 +33,9 @@ internal sealed class CatchingUp(long settleMs)
 
     /// <summary>How long the leader has been silent; 0 on the leader itself.</summary>
     public long SilenceMs { get; private set; }
+
+    /// <summary>Whether entries are applied within a time. The last goal counts too, because the age of a new one starts at 0.</summary>
+    public bool KeepsUp(long withinMs) => HasCaughtUp && Math.Max(BehindMs, _lastGoalTookMs) < withinMs;
 
     /// <summary>Takes the commit index from a leader's message.</summary>
     public void Hear(in Message message, long nowMs)
@@ -78,6 +82,7 @@ internal sealed class CatchingUp(long settleMs)
         if (!_hasGoal || applied >= _goal)
         {
             HasCaughtUp |= _hasGoal;
+            _lastGoalTookMs = _hasGoal ? nowMs - _goalAtMs : 0;
             (_hasGoal, _goal, _goalAtMs) = (true, Committed, nowMs);
         }
 

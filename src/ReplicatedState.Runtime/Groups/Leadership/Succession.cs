@@ -13,16 +13,37 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
     public const string Drained = "it is drained (rsctl node undrain ends that).";
 
+    /// <summary>The one refusal of a transfer that passes by itself.</summary>
+    public const string StillApplying = "it is still applying its log, and would answer no calls. Try again when it has caught up.";
+
+    /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
+    private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
+    private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
     private long _leadsSinceMs;
 
-    /// <summary>Which members lag in applying.</summary>
-    public ApplyLag Lag { get; } = new(node.Options.Raft.HeartbeatIntervalMs);
+    /// <inheritdoc cref="ApplyLag.OnClaim"/>
+    public void OnClaim(RaftId member, ulong index)
+    {
+        _slightLag.OnClaim(member, index);
+        _graveLag.OnClaim(member, index);
+    }
+
+    /// <inheritdoc cref="ApplyLag.Look"/>
+    public void Look(ulong applied, long nowMs)
+    {
+        _slightLag.Look(applied, nowMs);
+        _graveLag.Look(applied, nowMs);
+    }
 
     /// <summary>Whether this node has led long enough for the members that are up to have reported.</summary>
     public bool HasReports(long nowMs) => nowMs - _leadsSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>The role or the leader has changed.</summary>
-    public void OnLeaderChanged(long nowMs) => _leadsSinceMs = nowMs;
+    public void OnLeaderChanged(long nowMs)
+    {
+        _leadsSinceMs = nowMs;
+        _graveLag.Clear();
+    }
 
     /// <summary>The core tells a successor to campaign. Without a line in the log, that would look like a lost election.</summary>
     public void OnTransfer(ClusterGroup group, RaftId successor)
@@ -62,7 +83,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     public void TransferToFit(bool mustTakeEntries, long nowMs) => StepDown(voter => IsFit(voter, mustTakeEntries, nowMs));
 
     private bool StepDown(Predicate<RaftId> canLead) =>
-        core.StepDown(voter => canLead(voter) && Lag.KeepsUp(voter)) || core.StepDown(canLead);
+        core.StepDown(voter => canLead(voter) && _slightLag.KeepsUp(voter)) || core.StepDown(canLead);
 
     private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
 
@@ -82,7 +103,10 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
             && !reports.IsAround(member, now)
             && core.ProgressOf(member) is not { RecentlyActive: true })
             return "it doesn't answer.";
-        return reports.RefusalOf(member, now)
-            ?? (reports.StandingOf(member) == ReplicaStanding.Trusted ? null : "its state isn't trusted.");
+        if (reports.RefusalOf(member, now) is { } refusal)
+            return refusal;
+        if (reports.StandingOf(member) != ReplicaStanding.Trusted)
+            return "its state isn't trusted.";
+        return _graveLag.Lags(member) ? StillApplying : null;
     }
 }

@@ -19,7 +19,8 @@ internal sealed class Yielding(
     PeerRegistry peers,
     Succession succession,
     MachineLoans loans,
-    CommitWatch commits)
+    CommitWatch commits,
+    CatchingUp catchingUp)
 {
     /// <summary>Callers have given up by then, so they don't repeat a query that never ends on the next leader.</summary>
     private const long CallMsMax = 30_000;
@@ -41,9 +42,9 @@ internal sealed class Yielding(
     /// <summary>Checks all reasons.</summary>
     public void Look(long nowMs)
     {
-        // Otherwise the next leader would hand leadership back to a preferred voter that has just yielded it.
-        core.WaivesPriority =
-            node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion || commits.HasResigned(nowMs);
+        // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
+        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion
+            || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs);
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
             succession.TransferToFit(mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
