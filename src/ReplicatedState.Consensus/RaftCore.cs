@@ -127,6 +127,7 @@ public sealed partial class RaftCore
             HasLostEntries = p.HasLostEntries,
             ConfirmedRound = p.ConfirmedRound,
             Priority = p.Priority,
+            RoundTripMs = p.RoundTripMs,
             ClockReportedAtMs = p.Id == _config.Self ? Clock.MonotonicMs : p.ReportedClock.MonotonicMs,
         };
     }

@@ -230,6 +230,8 @@ public sealed partial class RaftCore
     {
         if (m.WallClockMs != 0)
             peer.ReportedClock = Clock with { WallMs = m.WallClockMs };
+        if (m.SentAtMs > 0)
+            peer.RoundTripMs = Math.Max(0, Clock.MonotonicMs - m.SentAtMs);
     }
 
     private readonly struct Matches(ProgressTable progress) : JointQuorum.IValues

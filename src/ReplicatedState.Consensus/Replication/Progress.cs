@@ -48,6 +48,9 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     /// </summary>
     public long HeardSentAtMs { get; set; }
 
+    /// <inheritdoc cref="PeerProgress.RoundTripMs"/>
+    public long RoundTripMs { get; set; }
+
     /// <summary>
     /// The member's promise: for this many milliseconds after that message arrived, it grants no vote to another candidate.
     /// </summary>

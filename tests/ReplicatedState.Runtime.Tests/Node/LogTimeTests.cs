@@ -66,6 +66,23 @@ public sealed class LogTimeTests
         Assert.Equal(ReplyStatus.SessionExpired, late.Status);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(3000, true)]
+    [InlineData(-3000, true)]
+    public void Slow_answers_raise_no_alarm_about_clocks_and_hide_no_wrong_one(long skewMs, bool isAlarmed)
+    {
+        TestCluster cluster = TestCluster.Formed(
+            3, raft: TestCluster.Raft with { ElectionTimeoutMinMs = 3000, ElectionTimeoutMaxMs = 4000 });
+        TestNode leader = cluster.Leader;
+        cluster.Nodes.First(node => node != leader).WallSkewMs = skewMs;
+        cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 700_000;
+
+        cluster.RunFor(15_000);
+
+        Assert.Equal((true, isAlarmed), (leader.Leads(), leader.Group()!.ClockAlarm is not null));
+    }
+
     [Fact]
     public void Time_without_a_leader_does_not_count_towards_the_expiry_of_sessions()
     {

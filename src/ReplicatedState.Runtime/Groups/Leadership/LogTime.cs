@@ -51,7 +51,7 @@ internal sealed class LogTime(
         foreach (RaftId voter in status.Configuration.Voters)
         {
             if (core.ProgressOf(voter) is { WallClockMs: { } wallMs } progress)
-                _readings.Add(new VoterClock(voter, wallMs, progress.ClockReportedAtMs));
+                _readings.Add(new VoterClock(voter, wallMs, progress.ClockReportedAtMs, progress.RoundTripMs));
         }
 
         if (_clocks.Look(_readings, nowMs))

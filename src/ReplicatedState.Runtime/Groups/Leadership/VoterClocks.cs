@@ -6,14 +6,15 @@ namespace ReplicatedState.Runtime.Groups;
 /// The wall clocks of a group's voters, as the leader knows them: their median, and the voters whose clocks are too far from it.
 /// </summary>
 /// <remarks>
-/// A report is late by as much as the network or a pause took. So a clock raises an alarm only if it was wrong at every look for a while,
-/// and if both the clock and the median were reported again after that while.
+/// A report is late by as much as the network or a pause took. So a clock is wrong only by more than the round trips explain. It raises an
+/// alarm only if it was wrong at every look for a while, and if both the clock and the median were reported again after that while.
 /// </remarks>
 internal sealed class VoterClocks(long skewMsMax, long patienceMs)
 {
     private readonly Dictionary<RaftId, long> _wrongSinceMs = [];
     private readonly SortedDictionary<RaftId, long> _alarms = [];
     private readonly List<long> _known = [];
+    private long _latestMedianMs;
 
     /// <summary>
     /// The median of the known clocks in Unix milliseconds, and the lower one of the two for an even number, as in the time stamps of
@@ -29,11 +30,8 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
     /// <param name="nowMs">The monotonic clock.</param>
     public bool Look(List<VoterClock> clocks, long nowMs)
     {
-        _known.Clear();
-        foreach (VoterClock clock in clocks)
-            _known.Add(clock.WallMs);
-        _known.Sort();
-        MedianMs = _known.Count == 0 ? null : _known[(_known.Count - 1) / 2];
+        MedianMs = MedianOf(clocks, static clock => clock.WallMs);
+        _latestMedianMs = MedianOf(clocks, static clock => clock.WallMs + clock.RoundTripMs) ?? 0;
 
         long medianReportedAtMs = long.MinValue;
         foreach (VoterClock clock in clocks)
@@ -56,6 +54,15 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
         MedianMs = null;
     }
 
+    private long? MedianOf(List<VoterClock> clocks, Func<VoterClock, long> timeOf)
+    {
+        _known.Clear();
+        foreach (VoterClock clock in clocks)
+            _known.Add(timeOf(clock));
+        _known.Sort();
+        return _known.Count == 0 ? null : _known[(_known.Count - 1) / 2];
+    }
+
     private bool ClearFormerVoters(List<VoterClock> clocks)
     {
         bool changed = false;
@@ -75,7 +82,8 @@ internal sealed class VoterClocks(long skewMsMax, long patienceMs)
         return false;
     }
 
-    private bool IsRight(in VoterClock clock) => skewMsMax == 0 || Math.Abs(clock.WallMs - MedianMs!.Value) <= skewMsMax;
+    private bool IsRight(in VoterClock clock) =>
+        skewMsMax == 0 || (clock.WallMs - _latestMedianMs <= skewMsMax && MedianMs - (clock.WallMs + clock.RoundTripMs) <= skewMsMax);
 
     private bool Suspect(in VoterClock clock, long confirmedAtMs, long nowMs)
     {
