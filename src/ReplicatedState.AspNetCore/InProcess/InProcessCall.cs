@@ -17,6 +17,9 @@ internal sealed class InProcessCall : NodeRequest
     private PendingReply? _pending;
     private EndpointReply? _earlyReply;
     private bool _isAwaited;
+    private volatile bool _isCancelled;
+
+    internal override bool IsAbandoned => _isCancelled;
 
     /// <summary>Sends an attempt. If the node answers at once, as for a local query, the caller continues on its own thread.</summary>
     public static ValueTask<EndpointReply> SendAsync(in ClientRequest request, IRequestSink node, IClock clock, CancellationToken token)
@@ -71,6 +74,7 @@ internal sealed class InProcessCall : NodeRequest
             if (call._pending != pending)
                 return;
             call._pending = null;
+            call._isCancelled = true;
         }
 
         pending.SettleCancelled(token);
@@ -106,6 +110,7 @@ internal sealed class InProcessCall : NodeRequest
         _pending = null;
         _earlyReply = null;
         _isAwaited = false;
+        _isCancelled = false;
         ObjectPool<InProcessCall>.Return(this, PooledMax);
     }
 

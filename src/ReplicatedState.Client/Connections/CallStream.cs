@@ -207,16 +207,11 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
 
     private void Enqueue(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
     {
-        ulong id = ++_lastId;
-        int size = ClientRequestCodec.Measure(id, request);
-        var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
-        writer.Frame(ClientProtocol.BatchItem, size);
-        ClientRequestCodec.Write(ref writer, id, request);
-
+        ulong id = Append(request);
         PendingReply pending = PendingReply.Rent();
         pending.Id = id;
         pending.Owner = this;
-        pending.IsWatch = request.Kind == ClientCallKind.Watch;
+        pending.Kind = request.Kind;
         pending.Deadline = request.Timeout > TimeSpan.Zero
             ? After(request.Timeout)
             : long.MaxValue;
@@ -231,6 +226,25 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
         }
 
         pending.Watch(OnCancelled, cancellationToken);
+    }
+
+    private ulong Append(in ClientRequest request)
+    {
+        ulong id = ++_lastId;
+        int size = ClientRequestCodec.Measure(id, request);
+        var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
+        writer.Frame(ClientProtocol.BatchItem, size);
+        ClientRequestCodec.Write(ref writer, id, request);
+        return id;
+    }
+
+    /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
+    private bool TryWithdraw(PendingReply pending)
+    {
+        if (pending.Kind != ClientCallKind.Query || _retired)
+            return false;
+        Append(new ClientRequest { Kind = (ClientCallKind)ClientProtocol.CancelKind, Cursor = pending.Id });
+        return true;
     }
 
     private async Task WriteAsync(IDialledStream writer)
@@ -335,13 +349,17 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
 
     private void Cancel(PendingReply pending, CancellationToken token)
     {
+        bool isWithdrawn;
         lock (_gate)
         {
             if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
                 return;
             _pending.Remove(pending.Id);
+            isWithdrawn = TryWithdraw(pending);
         }
 
+        if (isWithdrawn)
+            _signal.Set();
         pending.SettleCancelled(token);
     }
 
@@ -361,7 +379,7 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
                 if (pending.Deadline <= now)
                     _overdue.Add(id);
                 else
-                    isSilent |= !pending.IsWatch;
+                    isSilent |= pending.Kind != ClientCallKind.Watch; // a watch waits for an event, so silence is normal
             }
 
             isSilent &= now >= _silentAt;

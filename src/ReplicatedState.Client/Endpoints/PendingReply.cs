@@ -32,8 +32,8 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     /// <summary>For the endpoint: an object for the callback of <see cref="Watch"/>.</summary>
     public object? Owner { get; set; }
 
-    /// <summary>For the endpoint: whether the attempt waits for an event, so that the node's silence is no sign of a failure.</summary>
-    internal bool IsWatch { get; set; }
+    /// <summary>For the endpoint: the kind of the call.</summary>
+    internal ClientCallKind Kind { get; set; }
 
     /// <summary>Takes an unsettled object from the pool. It returns to the pool by itself after it was settled and awaited.</summary>
     public static PendingReply Rent() => ObjectPool<PendingReply>.Take() ?? new PendingReply();

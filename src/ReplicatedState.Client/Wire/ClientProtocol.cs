@@ -11,6 +11,9 @@ internal static class ClientProtocol
     /// <summary>The number of the repeated field of <c>RequestBatch</c> and <c>ReplyBatch</c>.</summary>
     public const int BatchItem = 1;
 
+    /// <summary><c>KIND_CANCEL</c>. The stream handles it, so it is no kind of call.</summary>
+    public const byte CancelKind = 7;
+
     /// <summary>The maximum size in bytes of a message with several calls. A larger call is sent in a message of its own.</summary>
     public const int BatchSizeTarget = 64 * 1024;
 

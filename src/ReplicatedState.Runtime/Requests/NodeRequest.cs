@@ -43,8 +43,8 @@ public abstract class NodeRequest
     public uint Page { get; set; }
 
     /// <summary>
-    /// The encoded command or query, a flat array <c>[id, argument…]</c>. The request holds a reference until it completes; the node
-    /// releases it.
+    /// The encoded command or query, a flat array <c>[id, argument…]</c>. The request holds a reference, which the node releases
+    /// before the call completes.
     /// </summary>
     public Payload Payload { get; set; }
 
@@ -69,4 +69,14 @@ public abstract class NodeRequest
     /// Receives the answer. Called exactly once, on a thread of the node; must not block. The reply's memory is valid only during the call.
     /// </summary>
     public abstract void Complete(in NodeReply reply);
+
+    /// <summary>Whether the caller has cancelled the call or has left, so that a query needn't run. Any thread.</summary>
+    internal virtual bool IsAbandoned => false;
+
+    /// <summary>Releases the payload, unless that was done before.</summary>
+    internal void ReleasePayload()
+    {
+        Payload.Release();
+        Payload = default;
+    }
 }

@@ -21,6 +21,10 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
             call.ReplySizeMax = replySizeMax;
             switch (replies.Admit())
             {
+                case Admission.Submit or Admission.Refuse when (byte)call.Kind == ClientProtocol.CancelKind:
+                    replies.Cancel(call.Cursor);
+                    call.Refuse(ReplyStatus.Ok, "");
+                    break;
                 case Admission.Submit when call.Kind == RequestKind.Command && replies.RefusesCommands:
                     call.Refuse(ReplyStatus.Overloaded, ReplyStream.SlowClient);
                     break;

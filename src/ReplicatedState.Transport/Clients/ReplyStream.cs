@@ -30,7 +30,8 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     private string _sentMembers = "";
     private int _unanswered;
     private bool _ending;
-    private bool _ended;
+    private volatile bool _ended;
+    private volatile HashSet<ulong>? _cancelled;
 
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
@@ -59,6 +60,27 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         }
     }
 
+    /// <summary>Notes that the client has cancelled a call. This is only a hint, so too many of them are dropped.</summary>
+    public void Cancel(ulong id)
+    {
+        lock (_gate)
+        {
+            // The ids of calls that were answered before their cancellation arrived stay until then.
+            if (_cancelled is null || _cancelled.Count >= unansweredMax)
+                _cancelled = [];
+            _cancelled.Add(id);
+        }
+    }
+
+    /// <summary>Whether the client has cancelled a call, or has left.</summary>
+    public bool IsUnwanted(ulong id)
+    {
+        if (_ended || _cancelled is null)
+            return _ended;
+        lock (_gate)
+            return _cancelled.Contains(id);
+    }
+
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
@@ -75,6 +97,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         {
             if (_ended)
                 return;
+            _cancelled?.Remove(id);
             string? changedMembers = reply.Body.Length <= SmallReplyMax && members?.Invoke() is { } known && known != _sentMembers
                 ? _sentMembers = known
                 : null;

@@ -22,6 +22,8 @@ internal sealed class StreamCall : ClientCall
     /// <summary>The stream for the reply.</summary>
     public ReplyStream? Replies { get; set; }
 
+    internal override bool IsAbandoned => Replies!.IsUnwanted(Id);
+
     /// <summary>Creates a call from a received message in a slab.</summary>
     public static StreamCall Read(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {

@@ -43,6 +43,7 @@ public sealed class InProcessCallTests : IRequestSink
         Task<EndpointReply> second = InProcessCall.SendAsync(command, this, _clock, default).AsTask();
 
         Assert.Equal([0, 2], _kept.Select(call => (int)call.Payload.Span[0]));
+        Assert.Equal([true, false], _kept.Select(call => call.IsAbandoned));
         _kept.ForEach(Echo);
         Assert.Equal(reused, (await second).Body.Bytes.ToArray());
     }

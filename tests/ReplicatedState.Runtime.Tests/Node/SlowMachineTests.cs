@@ -77,6 +77,22 @@ public sealed class SlowMachineTests : IDisposable
     }
 
     [Fact]
+    public void Queries_that_were_cancelled_or_have_expired_while_the_machine_was_busy_are_not_run()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        long[] deadlines = [long.MaxValue, cluster.Clock.MonotonicMs + 100, long.MaxValue];
+        TestCall[] queries = [.. deadlines.Select(deadline => cluster.Leader.Query(Tally.TotalOf("a"), deadlineMs: deadline))];
+        cluster.RunFor(200);
+        queries[0].IsCancelled = true;
+
+        cluster.Held.Release();
+        cluster.RunFor(100);
+
+        Assert.Equal([ReplyStatus.DeadlineExceeded, ReplyStatus.DeadlineExceeded, ReplyStatus.Ok], queries.Select(query => query.Status));
+    }
+
+    [Fact]
     public void The_status_says_for_how_long_a_call_has_kept_the_machine_busy()
     {
         TestCluster cluster = TestCluster.Formed(1);

@@ -131,7 +131,9 @@ public sealed class WireCompatibilityTests
     {
         Assert.Equal(Enum.GetValues<ReplyStatus>().Select(value => (int)value), Enum.GetValues<Status>().Select(value => (int)value));
         Assert.Equal(Enum.GetNames<ReplyStatus>(), Enum.GetNames<Status>());
-        Assert.Equal(Enum.GetValues<RequestKind>().Select(value => (int)value), Enum.GetValues<Kind>().Select(value => (int)value).Skip(1));
+        Assert.Equal(
+            [.. Enum.GetValues<RequestKind>().Select(value => (int)value), Client.Wire.ClientProtocol.CancelKind],
+            Enum.GetValues<Kind>().Select(value => (int)value).Skip(1));
         Assert.Equal(
             Enum.GetValues<ConsistencyLevel>().Select(value => (int)value), Enum.GetValues<Consistency>().Select(value => (int)value));
     }

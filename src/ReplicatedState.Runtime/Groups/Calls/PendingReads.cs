@@ -170,7 +170,9 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
                     batch.IsOfSessions
                         ? $"The deadline passed before this node had applied what the session has seen: {query.Consistency.Token.Index}; "
                             + $"it has applied {applied}."
-                        : "The deadline passed before the query could be answered at the consistency asked for.");
+                        : batch.IsReady(applied)
+                            ? "The deadline passed while other queries or commands kept the machine busy."
+                            : "The deadline passed before the query could be answered at the consistency asked for.");
             }
 
             if (batch.Queries.Count == 0)

@@ -113,9 +113,15 @@ internal sealed class Queries(
     public ReplyStatus Run(
         NodeRequest query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied, out PagedResult? rest)
     {
+        rest = null;
+        if (query.IsAbandoned || (query.DeadlineMs != long.MaxValue && query.DeadlineMs <= node.Clock.MonotonicMs))
+        {
+            (code, message, applied) = (null, "The caller stopped waiting before the machine was free for the query.", 0);
+            return ReplyStatus.DeadlineExceeded;
+        }
+
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
-        rest = null;
         return machine.Query(new ReadOnlySequence<byte>(query.Payload.Memory), body, out code, out message, out applied);
     }
 
@@ -218,13 +224,24 @@ internal sealed class Queries(
     private void Reply(NodeRequest query, in NodeReply reply, PagedResult? rest)
     {
         if (rest is null)
+        {
             completions.Complete(query, reply);
+        }
+        else if (query.IsAbandoned)
+        {
+            rest.Dispose();
+            completions.Refuse(query, ReplyStatus.DeadlineExceeded, "The caller stopped waiting while the query ran.");
+        }
         else if (cursors.TryOpen(rest, group.Id.Value, node.Identity.Epoch, reply.Index, out ulong cursor))
+        {
             completions.Complete(query, reply with { Cursor = cursor });
+        }
         else
+        {
             completions.Refuse(
                 query,
                 ReplyStatus.Overloaded,
                 $"This node keeps {CursorLimits.CursorsMax} results that their clients have not taken yet, and no more.");
+        }
     }
 }

@@ -28,6 +28,10 @@ internal sealed class TestCall : NodeRequest
 
     public bool IsComplete => Completions > 0;
 
+    public bool IsCancelled { get; set; }
+
+    internal override bool IsAbandoned => IsCancelled;
+
     public long Number
     {
         get
