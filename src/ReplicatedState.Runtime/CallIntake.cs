@@ -27,8 +27,7 @@ internal sealed class CallIntake(NodeParts parts)
     /// <summary>Refuses a call that wasn't admitted.</summary>
     public static void Refuse(NodeRequest request, ReplyStatus status, string message)
     {
-        request.Payload.Release();
-        request.Payload = default;
+        request.ReleasePayload();
         request.Complete(new NodeReply { Status = status, Message = message });
     }
 

@@ -74,8 +74,7 @@ internal sealed class CursorTable(
     /// <summary>Completes a request for a page before it returns.</summary>
     public void Answer(NodeRequest request)
     {
-        request.Payload.Release();
-        request.Payload = default;
+        request.ReleasePayload();
         Cursor? cursor;
         lock (_gate)
             cursor = _cursors.GetValueOrDefault(request.Cursor);

@@ -36,8 +36,7 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
 
     public void Complete(NodeRequest request, in NodeReply reply)
     {
-        request.Payload.Release();
-        request.Payload = default;
+        request.ReleasePayload();
         admission.Leave();
         Count(request, reply);
         try

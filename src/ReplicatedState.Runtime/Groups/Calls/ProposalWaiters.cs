@@ -10,7 +10,12 @@ namespace ReplicatedState.Runtime.Groups;
 /// </remarks>
 internal sealed class ProposalWaiters(Completions completions)
 {
+    /// <summary>A call that waits this long may be retried. Quicker ones never enter the table, so it costs them nothing.</summary>
+    private const long SlowMs = 1000;
+
+    private readonly Dictionary<CallIdentity, long> _slowPlaces = [];
     private Waiter[] _ring = new Waiter[64];
+    private long _removed;
     private int _head;
     private int _count;
 
@@ -29,12 +34,31 @@ internal sealed class ProposalWaiters(Completions completions)
             if (overtaken.Request is { } unknown)
                 completions.OutcomeUnknown(
                     unknown, "Another leader took over before the command was committed; whether it will be executed is not known.");
-            overtaken = default;
+            Forget(ref overtaken);
         }
 
         if (_count == _ring.Length)
             Grow();
         At(_count++) = new Waiter(index, term, request);
+    }
+
+    /// <summary>
+    /// Lets a retry wait for the entry of an earlier attempt in this term. Another entry would only lengthen the backlog that made the
+    /// attempt time out. False if there is no such entry.
+    /// </summary>
+    public bool TryJoin(NodeRequest retry, ulong term)
+    {
+        if (_slowPlaces.Count == 0 || CallIdentity.Of(retry) is not { } identity || !_slowPlaces.TryGetValue(identity, out long place))
+            return false;
+        ref Waiter waiter = ref At((int)(place - _removed));
+
+        // A session's client has given up the earlier attempt, but two callers may wait with the same key.
+        if (waiter.Term != term || (waiter.Request is not null && identity.Session == 0))
+            return false;
+        if (waiter.Request is { } earlier)
+            completions.OutcomeUnknown(earlier, "A later attempt of the command took the place of this one.");
+        waiter.Request = retry;
+        return true;
     }
 
     /// <summary>Completes the call, if any, that waits for the entry that was just applied.</summary>
@@ -74,7 +98,13 @@ internal sealed class ProposalWaiters(Completions completions)
         for (int i = 0; i < _count; i++)
         {
             ref Waiter waiter = ref At(i);
-            if (waiter.Request is not { } request || request.DeadlineMs > nowMs)
+            if (waiter.Request is not { } request)
+                continue;
+            bool isExpired = request.DeadlineMs <= nowMs;
+            bool isSlow = isExpired || nowMs - (waiter.FirstSeenMs ??= nowMs) >= SlowMs;
+            if (isSlow && waiter.Identity is null && CallIdentity.Of(request) is { } identity)
+                waiter.Identity = _slowPlaces.TryAdd(identity, _removed + i) ? identity : null;
+            if (!isExpired)
                 continue;
             waiter.Request = null;
             completions.OutcomeUnknown(request, "The deadline passed while the command was being replicated.");
@@ -93,9 +123,17 @@ internal sealed class ProposalWaiters(Completions completions)
 
     private void RemoveFirst()
     {
-        At(0) = default;
+        Forget(ref At(0));
+        _removed++;
         _head = (_head + 1) & (_ring.Length - 1);
         _count--;
+    }
+
+    private void Forget(ref Waiter waiter)
+    {
+        if (waiter.Identity is { } identity)
+            _slowPlaces.Remove(identity);
+        waiter = default;
     }
 
     private void Grow()
@@ -114,5 +152,7 @@ internal sealed class ProposalWaiters(Completions completions)
         public readonly ulong Index = index;
         public readonly ulong Term = term;
         public NodeRequest? Request = request;
+        public long? FirstSeenMs;
+        public CallIdentity? Identity;
     }
 }

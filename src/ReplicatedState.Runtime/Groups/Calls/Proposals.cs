@@ -27,6 +27,7 @@ internal sealed class Proposals(
     Completions completions,
     EntryTelemetry telemetry)
 {
+    private const long BatchBytesMax = 1024 * 1024;
     private readonly List<NodeRequest> _arrived = [];
     private readonly List<(EntryKind Kind, byte[] Payload)> _own = [];
     private ProposalData[] _batch = [];
@@ -38,7 +39,9 @@ internal sealed class Proposals(
     /// <summary>Takes an admitted call that changes the state.</summary>
     public void Take(NodeRequest request)
     {
-        if (IsWindowFull(request))
+        if (core.Role == RaftRole.Leader && waiters.TryJoin(request, core.Status.HardState.Term))
+            request.ReleasePayload();
+        else if (IsWindowFull(request))
             completions.Refuse(
                 request,
                 ReplyStatus.Overloaded,
@@ -75,9 +78,8 @@ internal sealed class Proposals(
             RefuseLongCommands();
         }
 
-        int batchMax = node.Options.Raft.ReplicationBatchSize;
-        for (int from = 0; from < _arrived.Count; from += batchMax)
-            ProposeBatch(from, Math.Min(batchMax, _arrived.Count - from));
+        for (int from = 0, count; from < _arrived.Count; from += count)
+            ProposeBatch(from, count = BatchLength(from));
         _arrived.Clear();
     }
 
@@ -177,6 +179,21 @@ internal sealed class Proposals(
         }
     }
 
+    /// <summary>The core takes or refuses a batch as a whole. So a large command goes alone, and small ones still get in.</summary>
+    private int BatchLength(int from)
+    {
+        int countMax = Math.Min(node.Options.Raft.ReplicationBatchSize, _arrived.Count - from);
+        int count = 1;
+        for (long bytes = _arrived[from].Payload.Length; count < countMax; count++)
+        {
+            bytes += _arrived[from + count].Payload.Length;
+            if (bytes > BatchBytesMax)
+                break;
+        }
+
+        return count;
+    }
+
     private void ProposeBatch(int from, int count)
     {
         if (_batch.Length < count)
@@ -191,6 +208,7 @@ internal sealed class Proposals(
             // If the core accepted the entry, it holds a reference of its own.
             _batch[i].Payload.Release();
             NodeRequest request = _arrived[from + i];
+            request.ReleasePayload();
             if (result.Outcome == ProposeOutcome.Accepted)
                 waiters.Add(result.FirstIndex + (ulong)i, result.Term, request);
             else if (result.Outcome == ProposeOutcome.NotLeader)
