@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Observability;
+using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
@@ -42,7 +43,10 @@ internal static class NodeFactory
     }
 
     /// <summary>Converts the configuration to the runtime's options and units.</summary>
-    public static NodeOptions OptionsOf(NodeConfiguration configuration)
+    public static NodeOptions OptionsOf(NodeConfiguration configuration) => OptionsOf(configuration, MemoryLimit.OfThisProcess);
+
+    /// <summary>The same for a given heap.</summary>
+    public static NodeOptions OptionsOf(NodeConfiguration configuration, MemoryLimit heap)
     {
         ConsensusOptions options = configuration.Options;
         return new NodeOptions
@@ -54,6 +58,7 @@ internal static class NodeFactory
             ClientAddress = options.AdvertiseClient,
             Labels = LabelReader.Of(options),
             Peers = [.. options.Peers.Select(peer => new PeerAddress(peer.Id, NodeAddresses.HostAndPort(peer.Address, peer.Port)))],
+            OpenResultBytesMax = heap.Fit(CursorLimits.TotalBytesMax),
             UsesDiscovery = options.Discovery.IsOn,
             ExpectedNodes = options.Bootstrap == "never" ? 0 : options.Discovery.ExpectedNodes,
             Raft = new RaftOptions
@@ -66,7 +71,8 @@ internal static class NodeFactory
                 SnapshotLogBytes = LogStoreFactory.SnapshotLogBytesOf(options.Storage),
                 TrailingLogs = options.Raft.TrailingLogs,
                 LogCacheSize = options.Raft.LogCacheSize,
-                LogCacheBytes = MemoryLimit.OfThisProcess.Fit(new RaftOptions().LogCacheBytes),
+                LogCacheBytes = heap.Fit(new RaftOptions().LogCacheBytes),
+                BacklogBytes = heap.Fit(new RaftOptions().BacklogBytes),
                 MaxAppendEntries = options.Raft.MaxAppendEntries,
                 ReplicationBatchSize = options.Raft.ReplicationBatchSize,
                 PreVote = LeaseRules.PreVoteOf(options),

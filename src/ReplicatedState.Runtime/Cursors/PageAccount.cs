@@ -9,7 +9,7 @@ internal sealed class PageAccount(PageMemory memory) : IDisposable
     /// <exception cref="OverloadedException">The node's pages have taken too much memory already.</exception>
     public void Take(int bytes)
     {
-        memory.Take(bytes);
+        memory.Take(bytes, _bytes);
         _bytes += bytes;
     }
 

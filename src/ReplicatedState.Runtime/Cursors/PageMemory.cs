@@ -10,12 +10,14 @@ internal sealed class PageMemory(long bytesMax)
     /// <summary>The reserved memory in bytes.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>Reserves a number of bytes.</summary>
+    /// <summary>Reserves a number of bytes. A result that is alone may exceed the limit, or it would be refused for ever.</summary>
+    /// <param name="bytes">The bytes to reserve.</param>
+    /// <param name="held">The bytes that the same result has reserved before.</param>
     /// <exception cref="OverloadedException">Less memory than that is left.</exception>
-    public void Take(long bytes)
+    public void Take(long bytes, long held)
     {
         long taken = Interlocked.Add(ref _bytes, bytes);
-        if (taken <= bytesMax)
+        if (taken <= bytesMax || taken == held + bytes)
             return;
         Interlocked.Add(ref _bytes, -bytes);
         throw new OverloadedException(

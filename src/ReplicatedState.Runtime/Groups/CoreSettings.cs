@@ -33,6 +33,8 @@ internal static class CoreSettings
             AbstainTicks = raft.LeasePromiseMs == 0 ? 0 : ((raft.LeasePromiseMs + tickMs - 1) / tickMs) + 2,
             AppendEntriesMax = raft.MaxAppendEntries,
             AppendBytesMax = Math.Min(256 * 1024, options.Transport.MaxMessageSize / 2),
+            UncommittedBytesMax = raft.BacklogBytes,
+            UnappliedBytesMax = raft.BacklogBytes,
             CaughtUpEntriesMax = 128,
             InflightMessagesMax = raft.DisablePipeline ? 1 : 32,
         };

@@ -210,7 +210,12 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         }
         catch (Exception failure)
         {
-            string advice = failure is LogReadException ? "Check the log's disk or database." : "Report this with the log.";
+            string advice = failure switch
+            {
+                LogReadException => "Check the log's disk or database.",
+                OutOfMemoryException => "Give the process more memory, or lower advanced.max_memory_usage.",
+                _ => "Report this with the log.",
+            };
             _node.Fail($"A shard failed, so the node stops: {failure.Message} {advice} A restart replays the durable entries.", failure);
             return true;
         }

@@ -15,7 +15,7 @@ internal sealed class PayloadWriter(SlabPool pool, int slabBytes)
     {
         if (_slab is null || _slab.Bytes.Length - _used < length)
         {
-            _slab?.Release();
+            Close();
             _slab = pool.Rent(Math.Max(slabBytes, length));
             _used = 0;
         }

@@ -1,3 +1,5 @@
+using ReplicatedState.Runtime.Cursors;
+
 namespace ReplicatedState.Runtime.Options;
 
 /// <summary>The configuration of one node. It is validated when a node is created from it.</summary>
@@ -66,6 +68,11 @@ public sealed record NodeOptions
     /// <summary>The most client calls that this node handles at once; further calls are refused as overloaded. Default: 16,384.</summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 
+    /// <summary>
+    /// The most bytes of paged results that this node keeps for its clients; a single result may exceed it. Default: 256 MiB.
+    /// </summary>
+    public long OpenResultBytesMax { get; init; } = CursorLimits.TotalBytesMax;
+
     /// <summary>Whether the host fills the node's address book. Without peers, the node then chooses the founders from it.</summary>
     internal bool UsesDiscovery { get; init; }
 
@@ -117,6 +124,7 @@ public sealed record NodeOptions
         Require(IsAddress(PeerAddress), $"the advertised address '{PeerAddress}' must be host:port");
         Require(Shards >= 0, "the number of shards must not be negative");
         Require(PendingRequestsMax >= 1, "the number of pending requests must be at least 1");
+        Require(OpenResultBytesMax >= 0, "the bytes of open results must not be negative");
         for (int i = 0; i < Peers.Count; i++)
         {
             PeerAddress peer = Peers[i];

@@ -52,6 +52,12 @@ public sealed record RaftOptions
     /// </summary>
     public long LogCacheBytes { get; init; } = 32L * 1024 * 1024;
 
+    /// <summary>
+    /// The bytes of a group's entries that may wait for their commit, and again for being applied. Beyond that, the leader refuses commands
+    /// as overloaded. Default: 64 MiB.
+    /// </summary>
+    public long BacklogBytes { get; init; } = 64L * 1024 * 1024;
+
     /// <summary><c>raft.max_append_entries</c>: the most entries in one Append, 1 to 65,536. Default: 64.</summary>
     public int MaxAppendEntries { get; init; } = 64;
 
@@ -145,6 +151,7 @@ public sealed record RaftOptions
         NodeOptions.Require(LogCacheSize >= 1, "raft.log_cache_size must be at least 1");
         NodeOptions.Require(LogCacheBytes >= 0, "the bytes of the log cache must not be negative");
         NodeOptions.Require(MaxAppendEntries is >= 1 and <= 65_536, "raft.max_append_entries must be between 1 and 65536");
+        NodeOptions.Require(BacklogBytes >= 0, "the bytes of the backlog must not be negative");
         NodeOptions.Require(TrailingLogs >= 0, "raft.trailing_logs must not be negative");
         NodeOptions.Require(ReplicationBatchSize is >= 1 and <= 65_536, "raft.replication_batch_size must be between 1 and 65536");
     }

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Hosting;
+using ReplicatedState.Runtime.Options;
 
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
 
@@ -37,6 +39,14 @@ public sealed class ContainerSettingsTests
         ConsensusOptions options = new MemoryLimit(heapMiB << 20).DefaultOptions();
 
         Assert.Equal((segmentMiB << 20, usageMiB << 20), (options.Storage.MemTableSize, options.Advanced.MaxMemoryUsage));
+    }
+
+    [Fact]
+    public void The_limits_of_results_and_entries_follow_a_small_heap()
+    {
+        NodeOptions node = NodeFactory.OptionsOf(Read([]), new MemoryLimit(256 << 20));
+
+        Assert.Equal((64L << 20, 16L << 20, 8L << 20), (node.OpenResultBytesMax, node.Raft.BacklogBytes, node.Raft.LogCacheBytes));
     }
 
     private static NodeConfiguration Read(string[] settings) => NodeConfiguration.Read(

@@ -187,6 +187,30 @@ public sealed class PagedQueryTests : IDisposable
         Assert.Null(slot.FlawSince(distrusts));
     }
 
+    [Fact]
+    public void A_result_whose_caller_left_while_the_query_ran_is_not_kept()
+    {
+        TestCluster cluster = Formed(1);
+        TestCall query = Shelves.BlocksCall(count: 7, Size);
+        Shelves.Hook = () => query.IsCancelled = true;
+
+        Assert.Equal(ReplyStatus.DeadlineExceeded, Ask(cluster, cluster.Leader, query).Status);
+        Assert.Equal((0, 0L), (Count(cluster), cluster.Leader.Running!.Status.OpenResultBytes));
+    }
+
+    [Fact]
+    public void Only_a_single_result_may_exceed_the_memory_for_open_results()
+    {
+        var cluster = new TestCluster(1, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<Shelves>())]);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { OpenResultBytesMax = Size };
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+
+        Assert.Equal(ReplyStatus.Ok, Ask(cluster, node, Shelves.BlocksCall(count: 7, Size)).Status);
+        Assert.Equal(ReplyStatus.Overloaded, Ask(cluster, node, Shelves.BlocksCall(count: 7, Size)).Status);
+    }
+
     private static TestCluster Formed(int size, RaftOptions? raft = null) =>
         TestCluster.Formed(
             size, raft: raft, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<Shelves>())]);

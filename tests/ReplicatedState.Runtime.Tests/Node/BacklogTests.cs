@@ -1,0 +1,34 @@
+using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>The memory of entries that a leader hasn't committed yet.</summary>
+public sealed class BacklogTests
+{
+    [Fact]
+    public void Of_large_commands_that_arrive_together_only_those_within_the_backlog_are_taken_and_small_ones_too()
+    {
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { BacklogBytes = 5_000_000 });
+        byte[] command = Tally.Add(new string('a', 2_000_000), 1);
+        byte[] small = Tally.Add("a", 1);
+
+        TestCall[] calls = [.. new[] { command, command, command, small, command }.Select(sent => cluster.Leader.Command(sent))];
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+
+        Assert.Equal(
+            [ReplyStatus.Ok, ReplyStatus.Ok, ReplyStatus.Overloaded, ReplyStatus.Ok, ReplyStatus.Overloaded],
+            calls.Select(static call => call.Status));
+    }
+
+    [Fact]
+    public void A_writer_that_got_no_memory_releases_its_slab_only_once()
+    {
+        var writer = new PayloadWriter(new SlabPool(keptBytesMax: 0), slabBytes: 512);
+        writer.Reserve(1, out _).Release();
+
+        Assert.Throws<OutOfMemoryException>(() => writer.Reserve(int.MaxValue, out _));
+        Assert.Null(Record.Exception(writer.Close));
+    }
+}
