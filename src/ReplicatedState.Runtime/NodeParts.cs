@@ -66,7 +66,8 @@ internal sealed class NodeParts
         Metrics = new NodeMetrics(Node, services.Meter);
         Machines = new MachineCatalog(machines);
         Admission = new AdmissionLimit(options.PendingRequestsMax);
-        Cursors = new CursorTable(services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize, options.OpenResultBytesMax);
+        Cursors = new CursorTable(
+            services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize, options.OpenResultBytesMax);
         var slabs = new SlabPool(SlabBytesKept);
         Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax);
         var queue = new SupervisorQueue();

@@ -65,6 +65,8 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
             (Consistency, InPages, Cursor, Page) = (call.Consistency, call.InPages, call.Cursor, call.Page);
         }
 
+        internal override bool IsAbandoned => _call.IsAbandoned;
+
         public override void Complete(in NodeReply reply) => _gateway.OnReply(_call, reply);
     }
 }

@@ -42,6 +42,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
         call.TraceParent ??= request.Request.Headers.TraceParent;
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);
         call.DeadlineMs = DeadlineOfCaller(context);
+        call.Cancellation = context.CancellationToken;
         call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock);
         return call.Reply.WaitAsync(context.CancellationToken);
     }

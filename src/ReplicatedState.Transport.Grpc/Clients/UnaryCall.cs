@@ -17,6 +17,11 @@ internal sealed class UnaryCall : ClientCall
     /// <summary>The encoded reply, or an <see cref="RpcException"/>.</summary>
     public Task<WireMessage> Reply => _reply.Task;
 
+    /// <summary>Cancelled when the client cancels the call or leaves.</summary>
+    public CancellationToken Cancellation { get; set; }
+
+    internal override bool IsAbandoned => Cancellation.IsCancellationRequested;
+
     protected override void Answer(in NodeReply reply)
     {
         if (reply.Status != ReplyStatus.Ok)

@@ -92,7 +92,7 @@ public sealed class UnaryTests
     }
 
     [Fact]
-    public async Task A_cancelled_unary_call_ends_before_the_node_replies()
+    public async Task A_cancelled_unary_call_ends_before_the_node_replies_and_the_node_learns_of_it()
     {
         var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
         await using NodeHost host = await NodeHost.StartAsync(node);
@@ -101,10 +101,12 @@ public sealed class UnaryTests
         using var giveUp = new CancellationTokenSource();
         Task<ClientReply> call = CallAsync(channel, "Apply", new ClientRequest(), giveUp.Token);
         await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node was asked");
+        Assert.False(node.Kept.Single().IsAbandoned);
         await giveUp.CancelAsync();
 
         var error = await Assert.ThrowsAsync<RpcException>(() => call);
         Assert.Equal(StatusCode.Cancelled, error.StatusCode);
+        await Wait.UntilAsync(() => node.Kept.Single().IsAbandoned, "the cancellation arrived");
         foreach (NodeRequest request in node.Kept)
             ScriptedNode.Answer(request);
     }
