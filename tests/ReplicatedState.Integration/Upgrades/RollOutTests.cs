@@ -67,8 +67,13 @@ public sealed class RollOutTests(PackedFeed feed)
                 await nodes.StatusAsync(2, group: 1, "halted") is { } halted
                 && halted.Contains("machine version 1107296257 is in effect and this binary has version 1", StringComparison.Ordinal),
             () => nodes.Outputs);
+
+        // A transfer that names the halted node is refused, because it lags. It becomes the successor only if there is no other.
+        await nodes.StopAsync(1);
         await HandOverToHaltedAsync(nodes, "system");
         await HandOverToHaltedAsync(nodes, "draws");
+        nodes.Start(1, now);
+        await nodes.ReadyAsync(1);
         await nodes.ReplaceAsync(2, now);
         await nodes.ReadyAsync(2);
         await nodes.AskAsync(0, "compare");
@@ -81,19 +86,22 @@ public sealed class RollOutTests(PackedFeed feed)
     private static async Task HandOverToHaltedAsync(RollOutTrio nodes, string group)
     {
         int number = group == "system" ? 0 : 1;
+        await Eventually.HoldsAsync($"n1 to lead '{group}'", LeadsAsync, () => nodes.Outputs);
         ulong before = await TermAsync();
-        Task<(bool IsDone, string Said)> handingOver = nodes.TryAskAsync(0, $"hand-over/n3/{group}");
+        Task<(bool IsDone, string Said)> handingOver = nodes.TryAskAsync(0, $"step-down/{group}");
         await Eventually.HoldsAsync(
             $"another leader of '{group}' behind n3",
             async () =>
             {
                 // A leader that hasn't heard from n3 since its start refuses the order.
                 if (handingOver is { IsCompletedSuccessfully: true, Result.IsDone: false } && await TermAsync() == before)
-                    handingOver = nodes.TryAskAsync(0, $"hand-over/n3/{group}");
-                return await TermAsync() >= before + 2 && await nodes.StatusAsync(0, number, "leader_id") is "n1" or "n2";
+                    handingOver = nodes.TryAskAsync(0, $"step-down/{group}");
+                return await TermAsync() >= before + 2 && await LeadsAsync();
             },
             () => nodes.Outputs);
         await handingOver; // it may never report success, because n3 leads only for a moment
+
+        async Task<bool> LeadsAsync() => await nodes.StatusAsync(0, number, "leader_id") == "n1";
 
         async Task<ulong> TermAsync() =>
             ulong.Parse(await nodes.StatusAsync(0, number, "term") ?? "0", System.Globalization.CultureInfo.InvariantCulture);

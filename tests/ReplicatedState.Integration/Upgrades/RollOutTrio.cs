@@ -32,11 +32,18 @@ internal sealed class RollOutTrio : IAsyncDisposable
     /// <summary>Stops a node as an operator does, and starts another release on its data directory.</summary>
     public async Task ReplaceAsync(int node, string program)
     {
+        await StopAsync(node);
+        Start(node, program);
+    }
+
+    /// <summary>Stops a node as an operator does.</summary>
+    public async Task StopAsync(int node)
+    {
         BankProcess process = _processes[node]!;
         process.LetGo();
         await process.EndsAsync();
         await process.DisposeAsync();
-        Start(node, program);
+        _processes[node] = null;
     }
 
     /// <summary>Calls a route of a node's host and returns the response.</summary>

@@ -23,7 +23,7 @@ WebApplication app = builder.Build();
 app.MapReplicatedState();
 app.MapPost("/compare", async (IClusterAdmin admin) => await admin.CompareStatesAsync("draws"));
 #if LEVELS
-app.MapPost("/hand-over/{node}/{group}", async (string node, string group, IClusterAdmin admin) => await admin.TransferLeadershipAsync(node, group));
+app.MapPost("/step-down/{group}", async (string group, IClusterAdmin admin) => await admin.StepDownAsync(group));
 app.MapPost("/raise", async (IClusterAdmin admin) => await admin.ActivateBehaviorLevelAsync());
 #endif
 _ = Task.Run(() =>
