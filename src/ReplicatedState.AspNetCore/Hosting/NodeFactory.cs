@@ -72,7 +72,7 @@ internal static class NodeFactory
                 TrailingLogs = options.Raft.TrailingLogs,
                 LogCacheSize = options.Raft.LogCacheSize,
                 LogCacheBytes = heap.Fit(new RaftOptions().LogCacheBytes),
-                BacklogBytes = heap.Fit(new RaftOptions().BacklogBytes),
+                BacklogBytes = BacklogBytesOf(options, heap),
                 MaxAppendEntries = options.Raft.MaxAppendEntries,
                 ReplicationBatchSize = options.Raft.ReplicationBatchSize,
                 PreVote = LeaseRules.PreVoteOf(options),
@@ -118,5 +118,12 @@ internal static class NodeFactory
                 SnapshotBytesPerSecond = options.Transport.SnapshotRate,
             },
         };
+    }
+
+    /// <summary>A command that is larger than the backlog gets in only while nothing else waits, which may be never.</summary>
+    private static long BacklogBytesOf(ConsensusOptions options, MemoryLimit heap)
+    {
+        long usual = new RaftOptions().BacklogBytes;
+        return Math.Clamp(2L * options.Transport.MaxMessageSize, heap.Fit(usual), usual);
     }
 }

@@ -41,12 +41,16 @@ public sealed class ContainerSettingsTests
         Assert.Equal((segmentMiB << 20, usageMiB << 20), (options.Storage.MemTableSize, options.Advanced.MaxMemoryUsage));
     }
 
-    [Fact]
-    public void The_limits_of_results_and_entries_follow_a_small_heap()
+    [Theory]
+    [InlineData("4MiB", 16L)]
+    [InlineData("20MiB", 40L)]
+    [InlineData("100MiB", 64L)]
+    public void The_limits_of_results_and_entries_follow_a_small_heap_and_the_largest_command(string message, long backlogMiB)
     {
-        NodeOptions node = NodeFactory.OptionsOf(Read([]), new MemoryLimit(256 << 20));
+        NodeOptions node = NodeFactory.OptionsOf(Read([$"consensus:transport:max_message_size={message}"]), new MemoryLimit(256 << 20));
 
-        Assert.Equal((64L << 20, 16L << 20, 8L << 20), (node.OpenResultBytesMax, node.Raft.BacklogBytes, node.Raft.LogCacheBytes));
+        Assert.Equal(
+            (64L << 20, backlogMiB << 20, 8L << 20), (node.OpenResultBytesMax, node.Raft.BacklogBytes, node.Raft.LogCacheBytes));
     }
 
     private static NodeConfiguration Read(string[] settings) => NodeConfiguration.Read(
