@@ -57,6 +57,9 @@ internal sealed class ActorThread : IWakeHandle
     /// <summary>Whether the thread sleeps and nothing has woken it.</summary>
     public bool IsAsleep => _state == State.Parked && !IsSignalled;
 
+    /// <summary>Whether the thread also waits for its alarm. Until then it can still notice a signal, and run the turn itself.</summary>
+    public bool IsWaiting => IsAsleep && _thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
+
     private bool IsSignalled => Volatile.Read(ref _signalled) == 1;
 
     /// <summary>Creates a thread on which any actor can run.</summary>

@@ -180,7 +180,7 @@ public sealed class HandoffTests : IDisposable
     {
         var actor = new Actor(name, blocks);
         actor.Handle = (ActorThread)_scheduler.Add(actor);
-        Assert.True(SpinWait.SpinUntil(() => actor.Handle.IsAsleep, Patience));
+        Assert.True(SpinWait.SpinUntil(() => actor.Handle.IsWaiting, Patience));
         return actor;
     }
 
