@@ -16,6 +16,8 @@ public sealed partial class ZoneTreeLogStore
 
     private readonly DiskSegmentOptions _merged;
     private int _rowBytesMax;
+    private long _countedBytes;
+    private long _countedRows;
     private long _readBytes;
     private long _segmentBytes;
     private long _frozenBytes;
@@ -96,6 +98,7 @@ public sealed partial class ZoneTreeLogStore
         _mergingBytes = _frozenBytes;
         // To read a row, ZoneTree copies its rest again for every block that it spans. Each file records its own block size.
         _merged.CompressionBlockSize = Math.Max(MergedBlockBytesMin, _rowBytesMax / 2);
+        SizeParts();
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
         if (!_options.MergeOnOwnThread)
@@ -103,6 +106,15 @@ public sealed partial class ZoneTreeLogStore
             _merge?.Join();
             EndMerge();
         }
+    }
+
+    private void SizeParts()
+    {
+        long entries = _groups.Values.Sum(static log => (long)(log.LastIndex - log.Base.Index));
+        long rowBytes = _countedBytes / Math.Max(1, _countedRows);
+        _merged.MinimumRecordCount = PartSize.RowsOf(entries, Math.Max(1, rowBytes), _options.FrozenBytesMax);
+        _merged.MaximumRecordCount = 2 * _merged.MinimumRecordCount;
+        (_countedBytes, _countedRows) = (0, 0);
     }
 
     /// <summary>Merges all segments into one on disk, and waits for the result.</summary>

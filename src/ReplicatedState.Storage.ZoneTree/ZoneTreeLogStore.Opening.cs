@@ -62,6 +62,7 @@ public sealed partial class ZoneTreeLogStore
             // From now on, the node relies on this data without writing it again, so it must be durable. A part of it may exist only in the
             // mapped tail, or in the operating system's cache if the last process was killed.
             store.Sync();
+            store._files.DeleteSegmentsExcept([.. store._tree.Maintenance.DiskSegment.GetFiles().Select(static file => file.FileName)]);
             if (store._options.MergeOnOpen)
                 store.MergeAll();
             return store;

@@ -87,6 +87,8 @@ public sealed partial class ZoneTreeLogStore
     private void CountRow(byte[] record)
     {
         _segmentBytes += record.Length + RowOverheadBytes;
+        _countedBytes += record.Length + RowOverheadBytes;
+        _countedRows++;
         _rowBytesMax = Math.Max(_rowBytesMax, record.Length);
     }
 }

@@ -49,6 +49,16 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
         }
     });
 
+    /// <summary>
+    /// Deletes the files of merged segments other than the named ones. A crash in a merge leaves the new segment or the old one, and
+    /// ZoneTree never looks for them.
+    /// </summary>
+    public void DeleteSegmentsExcept(HashSet<string> used) => Attempt(() =>
+    {
+        foreach (string name in _disk.ListFiles(_root).Where(name => SegmentFiles.Includes(name) && !used.Contains(name)))
+            _segments.Delete(Path.Combine(_root, name));
+    });
+
     public IFileStream CreateFileStream(
         string path, FileMode mode, FileAccess access, FileShare share, int bufferSize = 4096, FileOptions options = FileOptions.None) =>
         Attempt<IFileStream>(() =>
