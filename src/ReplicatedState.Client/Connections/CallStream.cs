@@ -14,22 +14,12 @@ namespace ReplicatedState.Client.Connections;
 /// after the last message was written end as <see cref="Delivery.NotSent"/>, all earlier ones as <see cref="Delivery.Lost"/>. Ids
 /// only grow, so one number separates the two.
 /// </remarks>
-internal sealed class CallStream : IMessageReceiver, IDisposable
+internal sealed partial class CallStream : IMessageReceiver, IDisposable
 {
     private const long QueuedBytesMax = 64 * 1024 * 1024;
-    private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
-    private static readonly Action<object?, CancellationToken> OnCancelled = static (state, token) =>
-    {
-        var pending = (PendingReply)state!;
-        (pending.Owner as CallStream)?.Cancel(pending, token);
-    };
-
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, PendingReply> _pending = [];
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
-    private readonly List<ulong> _overdue = [];
     private readonly WakeSignal _signal = new(isDeferred: true);
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationToken _stopped;
@@ -37,13 +27,10 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
     private readonly int _resultSizeMax;
     private readonly Action _onSilence;
     private readonly Action<string>? _onMembers;
-    private readonly ITimer _sweep;
     private IDialledStream? _call;
     private ulong _lastId;
     private ulong _handedOver;
-    private long _silentAt;
     private int _messageSizeMax = int.MaxValue;
-    private bool _sweeping;
     private volatile string? _endReason;
     private bool _retired;
     private volatile bool _isThroughGateway;
@@ -238,15 +225,6 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
         return id;
     }
 
-    /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
-    private bool TryWithdraw(PendingReply pending)
-    {
-        if (pending.Kind != ClientCallKind.Query || _retired)
-            return false;
-        Append(new ClientRequest { Kind = (ClientCallKind)ClientProtocol.CancelKind, Cursor = pending.Id });
-        return true;
-    }
-
     private async Task WriteAsync(IDialledStream writer)
     {
         try
@@ -345,61 +323,5 @@ internal sealed class CallStream : IMessageReceiver, IDisposable
             // Null if the caller cancelled the call or the attempt timed out.
             pending?.Settle(fields.ToReply());
         }
-    }
-
-    private void Cancel(PendingReply pending, CancellationToken token)
-    {
-        bool isWithdrawn;
-        lock (_gate)
-        {
-            if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
-                return;
-            _pending.Remove(pending.Id);
-            isWithdrawn = TryWithdraw(pending);
-        }
-
-        if (isWithdrawn)
-            _signal.Set();
-        pending.SettleCancelled(token);
-    }
-
-    /// <summary>Restarts the measurement of the node's silence: it has sent data, or no call was waiting until now.</summary>
-    private void RestartSilence() => _silentAt = After(SilenceThreshold);
-
-    private long After(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
-
-    private void Sweep()
-    {
-        bool isSilent = false;
-        lock (_gate)
-        {
-            long now = _time.GetTimestamp();
-            foreach ((ulong id, PendingReply pending) in _pending)
-            {
-                if (pending.Deadline <= now)
-                    _overdue.Add(id);
-                else
-                    isSilent |= pending.Kind != ClientCallKind.Watch; // a watch waits for an event, so silence is normal
-            }
-
-            isSilent &= now >= _silentAt;
-            if (isSilent)
-                _silentAt = After(SilenceRepeat);
-
-            foreach (ulong id in _overdue)
-            {
-                _pending.Remove(id, out PendingReply? pending);
-                // The call's bytes may still be queued and be sent later, so only Lost is correct.
-                pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
-            }
-
-            _overdue.Clear();
-            _sweeping = _pending.Count > 0 && !IsClosed;
-            if (_sweeping)
-                _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
-        }
-
-        if (isSilent)
-            _onSilence();
     }
 }

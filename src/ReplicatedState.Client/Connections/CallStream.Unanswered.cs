@@ -1,0 +1,86 @@
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Connections;
+
+// Calls that end without a reply: their callers cancel them, or their deadlines pass.
+internal sealed partial class CallStream
+{
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
+    private static readonly Action<object?, CancellationToken> OnCancelled = static (state, token) =>
+    {
+        var pending = (PendingReply)state!;
+        (pending.Owner as CallStream)?.Cancel(pending, token);
+    };
+
+    private readonly List<ulong> _overdue = [];
+    private readonly ITimer _sweep;
+    private long _silentAt;
+    private bool _sweeping;
+
+    /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
+    private bool TryWithdraw(PendingReply pending)
+    {
+        if (pending.Kind != ClientCallKind.Query || _retired)
+            return false;
+        Append(new ClientRequest { Kind = (ClientCallKind)ClientProtocol.CancelKind, Cursor = pending.Id });
+        return true;
+    }
+
+    private void Cancel(PendingReply pending, CancellationToken token)
+    {
+        bool isWithdrawn;
+        lock (_gate)
+        {
+            if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
+                return;
+            _pending.Remove(pending.Id);
+            isWithdrawn = TryWithdraw(pending);
+        }
+
+        if (isWithdrawn)
+            _signal.Set();
+        pending.SettleCancelled(token);
+    }
+
+    /// <summary>Restarts the measurement of the node's silence: it has sent data, or no call was waiting until now.</summary>
+    private void RestartSilence() => _silentAt = After(SilenceThreshold);
+
+    private long After(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
+
+    private void Sweep()
+    {
+        bool isSilent = false;
+        lock (_gate)
+        {
+            long now = _time.GetTimestamp();
+            foreach ((ulong id, PendingReply pending) in _pending)
+            {
+                if (pending.Deadline <= now)
+                    _overdue.Add(id);
+                else
+                    isSilent |= pending.Kind != ClientCallKind.Watch; // a watch waits for an event, so silence is normal
+            }
+
+            isSilent &= now >= _silentAt;
+            if (isSilent)
+                _silentAt = After(SilenceRepeat);
+
+            foreach (ulong id in _overdue)
+            {
+                _pending.Remove(id, out PendingReply? pending);
+                // The call's bytes may still be queued and be sent later, so only Lost is correct.
+                pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
+            }
+
+            _overdue.Clear();
+            _sweeping = _pending.Count > 0 && !IsClosed;
+            if (_sweeping)
+                _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
+        }
+
+        if (isSilent)
+            _onSilence();
+    }
+}
