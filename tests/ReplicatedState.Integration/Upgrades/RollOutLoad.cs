@@ -46,8 +46,18 @@ internal sealed class RollOutLoad(RollOutTrio nodes)
         {
             Assert.Equal(_counts[caller] + 1, await draws.CountAsync(NameOf(caller)));
             Volatile.Write(ref _counts[caller], _counts[caller] + 1);
+            await CancelQueryAsync(draws, caller);
             await Task.Delay(PauseMs); // leaves processor time for the nodes that start
         }
+    }
+
+    /// <summary>The client then sends <c>KIND_CANCEL</c>, which nodes of b74f02a don't know. The next call must not suffer.</summary>
+    private static async Task CancelQueryAsync(IDrawsClient draws, int caller)
+    {
+        using var cancellation = new CancellationTokenSource();
+        Task query = draws.CountOfAsync(NameOf(caller), cancellationToken: cancellation.Token).AsTask();
+        await cancellation.CancelAsync();
+        Assert.True(await Record.ExceptionAsync(() => query) is null or OperationCanceledException);
     }
 
     private static string NameOf(int caller) => $"caller {caller}";
