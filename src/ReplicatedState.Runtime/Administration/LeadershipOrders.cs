@@ -23,7 +23,7 @@ internal sealed class LeadershipOrders(NodeContext node, ClusterView view, Super
         if (open.Obstacle is { } refused)
         {
             // The leader learns a few heartbeats late that a member has caught up.
-            if (nowMs >= open.SettledAtMs || !refused.Message.EndsWith(Succession.StillApplying, StringComparison.Ordinal))
+            if (nowMs >= open.SettledAtMs || !open.IsObstaclePassing)
                 return refused;
             (open.Obstacle, open.RepeatAtMs) = (null, nowMs);
         }

@@ -54,4 +54,7 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
 
     /// <summary>Its outcome if nothing changes until its deadline; null for the general one.</summary>
     public AdministrationOutcome? Obstacle { get; set; }
+
+    /// <inheritdoc cref="Node.GroupOperation.IsRefusalPassing"/>
+    public bool IsObstaclePassing { get; set; }
 }

@@ -12,6 +12,7 @@ internal sealed class OrderedOperation(SupervisorQueue supervisor, OpenOrder ope
     public override void Complete(GroupStatus? status, string? refusal)
     {
         if (refusal is not null)
-            supervisor.Post(() => open.Obstacle = AdministrationOutcome.Refuse(refused, refusal));
+            supervisor.Post(() => (open.Obstacle, open.IsObstaclePassing) =
+                (AdministrationOutcome.Refuse(refused, refusal), IsRefusalPassing));
     }
 }

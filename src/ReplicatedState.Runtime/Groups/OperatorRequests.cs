@@ -39,14 +39,16 @@ internal sealed class OperatorRequests(
             return;
         }
 
+        bool isPassing = false;
         string? refusal = operation.Kind switch
         {
             GroupOperationKind.Snapshot =>
                 capture.TryRequest(isOrdered: true) ? null : "There is nothing new to take a snapshot of, or one is being taken.",
             GroupOperationKind.CompareStates => comparison.OrderStateHash(),
-            GroupOperationKind.TransferLeadership => succession.TransferTo(operation.Target),
+            GroupOperationKind.TransferLeadership => succession.TransferTo(operation.Target, out isPassing),
             _ => $"There is no operation {operation.Kind}.",
         };
+        operation.IsRefusalPassing = isPassing;
         operation.Complete(publish(null), refusal);
     }
 

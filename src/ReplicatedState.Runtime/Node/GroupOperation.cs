@@ -37,6 +37,9 @@ public abstract class GroupOperation
     /// <summary>TryVersion: the machine version.</summary>
     public int Version { get; init; }
 
+    /// <summary>Whether the refusal may end by itself within a few heartbeats. Set before the answer.</summary>
+    internal bool IsRefusalPassing { get; set; }
+
     /// <summary>Receives the answer. Called exactly once, on a thread of the node; must not block.</summary>
     /// <param name="status">The group after the operation; null if the node has no such group or is stopping.</param>
     /// <param name="refusal">Why it wasn't done; null if it was.</param>

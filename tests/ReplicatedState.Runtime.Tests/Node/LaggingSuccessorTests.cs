@@ -37,7 +37,7 @@ public sealed class LaggingSuccessorTests
         cluster.RunFor(1000);
 
         AdministrationOutcome refused = Transfer(cluster, target);
-        Assert.Contains("is still applying its log", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("hasn't applied its log", refused.Message, StringComparison.Ordinal);
         Assert.False(target.Leads());
 
         target.Actors.Release();

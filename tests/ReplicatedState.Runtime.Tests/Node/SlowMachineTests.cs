@@ -55,7 +55,7 @@ public sealed class SlowMachineTests : IDisposable
         preferred.Actors.Release();
         cluster.RunUntil(() => preferred.Leads());
         Assert.Equal(explained + 1, cluster.Nodes.Sum(static node => node.Log.Count("which ranks higher")));
-        Assert.Equal((1, 0), (preferred.Log.Count("transfers leadership"), preferred.Log.Count("which ranks higher")));
+        Assert.Equal((1, 1), (preferred.Log.Count("transfers leadership"), preferred.Log.Count("because its machine hangs")));
     }
 
     [Theory]
@@ -74,6 +74,7 @@ public sealed class SlowMachineTests : IDisposable
         cluster.RunUntil(() => followers.Any(static node => node.Leads()));
 
         Assert.True(followers[1 - lagging].Leads());
+        Assert.NotEqual(0, leader.Log.Count($"transfers leadership to '{followers[1 - lagging].Name}', because it stops."));
     }
 
     [Fact]

@@ -19,7 +19,8 @@ public sealed class StarvationTests
         cluster.RunFor(3 * TimeoutMs);
 
         Assert.All(starved.Running!.Status.Groups, group => Assert.Equal(RaftRole.Follower, group.Role));
-        Assert.Equal(1, starved.Log.Count("thread pool"));
+        Assert.Equal(2, starved.Log.Count("because its thread pool is starved"));
+        Assert.Equal(1, starved.Log.Count("waited in the thread pool"));
     }
 
     [Fact]

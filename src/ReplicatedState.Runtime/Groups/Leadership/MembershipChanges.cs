@@ -20,7 +20,7 @@ internal sealed class MembershipChanges(
             return;
         if (step.Cluster.Members.GetValueOrDefault(node.Identity.RaftId) is { Standing: not MemberStanding.Voter })
         {
-            succession.HandOver(); // the next leader continues
+            succession.HandOver("it is to leave the voters"); // the next leader continues
             return;
         }
 

@@ -13,13 +13,13 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
     public const string Drained = "it is drained (rsctl node undrain ends that).";
 
-    /// <summary>The one refusal of a transfer that passes by itself.</summary>
-    public const string StillApplying = "it is still applying its log, and would answer no calls. Try again when it has caught up.";
-
     /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
     private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
     private long _leadsSinceMs;
+
+    /// <summary>Why this node began a transfer. The core tells the successor later, and gives up after an election timeout.</summary>
+    private (string Reason, long UntilMs)? _begun;
 
     /// <inheritdoc cref="ApplyLag.OnClaim"/>
     public void OnClaim(RaftId member, ulong index)
@@ -43,29 +43,35 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     {
         _leadsSinceMs = nowMs;
         _graveLag.Clear();
+        _begun = null;
     }
 
     /// <summary>The core tells a successor to campaign. Without a line in the log, that would look like a lost election.</summary>
     public void OnTransfer(ClusterGroup group, RaftId successor)
     {
         bool ranksHigher = core.ProgressOf(successor)?.Priority > node.Options.Raft.Priority;
-        string remark = ranksHigher ? ", which ranks higher (election.preferred_zones, election.priority)" : "";
+        string remark = _begun is { } begun && core.Clock.MonotonicMs <= begun.UntilMs ? $", because {begun.Reason}"
+            : ranksHigher ? ", which ranks higher (election.preferred_zones, election.priority)"
+            : "";
         node.Log.Transferring(group.Id, group.Name, view.NameOf(successor), remark);
     }
 
     /// <summary>
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
-    public bool HandOver() => core.Role == RaftRole.Leader && TransferTo(null) is null;
+    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(StepDown(IsUndrained) || core.StepDown(), reason);
 
-    /// <summary>Transfers leadership. Returns null, or why that isn't possible.</summary>
+    /// <summary>Transfers leadership for an operator. Returns null, or why that isn't possible.</summary>
     /// <param name="targetName">The new leader's name; null for the member that is closest.</param>
-    public string? TransferTo(string? targetName)
+    /// <param name="isPassing">Whether the refusal may end by itself within a few heartbeats.</param>
+    public string? TransferTo(string? targetName, out bool isPassing)
     {
+        const string Reason = "an operator asked for it";
+        isPassing = false;
         if (core.Role != RaftRole.Leader)
             return "This node doesn't lead the group.";
         if (targetName is null)
-            return StepDown(IsUndrained) || core.StepDown() ? null : "No other voter is near enough to take over.";
+            return HandOver(Reason) ? null : "No other voter is near enough to take over.";
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
         if (target.IsNone)
             return $"The cluster has no member '{targetName}'.";
@@ -75,12 +81,24 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
             return $"'{targetName}' is no voter of the group.";
         if (WhyUnfit(target) is { } trouble)
             return $"'{targetName}' can't take over: {trouble}";
+        isPassing = _graveLag.Lags(target);
+        if (isPassing)
+            return $"'{targetName}' can't take over: it hasn't applied its log, and would answer no calls. Try again when it has.";
         core.TransferLeadership(target);
+        Note(isBegun: true, Reason);
         return null;
     }
 
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>
-    public void TransferToFit(bool mustTakeEntries, long nowMs) => StepDown(voter => IsFit(voter, mustTakeEntries, nowMs));
+    public void TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
+        Note(StepDown(voter => IsFit(voter, mustTakeEntries, nowMs)), reason);
+
+    private bool Note(bool isBegun, string reason)
+    {
+        if (isBegun)
+            _begun = (reason, core.Clock.MonotonicMs + node.Options.Raft.ElectionTimeoutMaxMs);
+        return isBegun;
+    }
 
     private bool StepDown(Predicate<RaftId> canLead) =>
         core.StepDown(voter => canLead(voter) && _slightLag.KeepsUp(voter)) || core.StepDown(canLead);
@@ -105,8 +123,6 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
             return "it doesn't answer.";
         if (reports.RefusalOf(member, now) is { } refusal)
             return refusal;
-        if (reports.StandingOf(member) != ReplicaStanding.Trusted)
-            return "its state isn't trusted.";
-        return _graveLag.Lags(member) ? StillApplying : null;
+        return reports.StandingOf(member) == ReplicaStanding.Trusted ? null : "its state isn't trusted.";
     }
 }

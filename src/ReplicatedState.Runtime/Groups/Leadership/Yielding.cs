@@ -46,14 +46,14 @@ internal sealed class Yielding(
         core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion
             || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs);
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
-            succession.TransferToFit(mustTakeEntries: true, nowMs);
+            succession.TransferToFit("its disk is nearly full", mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
         YieldWhereDrained(nowMs);
         YieldWhereHung(nowMs);
         YieldWithoutVersion(nowMs);
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
-            succession.TransferToFit(mustTakeEntries: false, nowMs);
+            succession.TransferToFit("its machine is halted", mustTakeEntries: false, nowMs);
     }
 
     /// <summary>Whether a reason has held on this leader for an election timeout, and once again after each further one.</summary>
@@ -83,7 +83,7 @@ internal sealed class Yielding(
         bool stalls = status.Durable.Index == _durable && status.HardState.Commit > _durable;
         _durable = status.Durable.Index;
         if (IsDue(stalls, ref _nextWhereStalledMs, nowMs))
-            succession.TransferToFit(mustTakeEntries: true, nowMs);
+            succession.TransferToFit("its disk stalls", mustTakeEntries: true, nowMs);
     }
 
     /// <summary>All replicas may hang or starve. A node that did so before it led keeps leading, or leadership would circle.</summary>
@@ -92,7 +92,7 @@ internal sealed class Yielding(
         bool hangs = Hangs;
         _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
         if (IsDue(hangs && !_hungAsFollower, ref _nextWhereHungMs, nowMs))
-            succession.TransferToFit(mustTakeEntries: true, nowMs);
+            succession.TransferToFit(node.IsStarved ? "its thread pool is starved" : "its machine hangs", mustTakeEntries: true, nowMs);
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class Yielding(
         if (!node.IsDrained || core.Role != RaftRole.Leader || nowMs < _nextWhereDrainedMs || !succession.HasReports(nowMs))
             return;
         _nextWhereDrainedMs = nowMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs);
-        succession.TransferToFit(mustTakeEntries: true, nowMs);
+        succession.TransferToFit("it is drained", mustTakeEntries: true, nowMs);
     }
 
     /// <summary>
@@ -116,7 +116,7 @@ internal sealed class Yielding(
         if (core.Role != RaftRole.Leader || nowMs < _nextWithoutVersionMs || !LacksVersion)
             return;
         _nextWithoutVersionMs = nowMs + node.Options.Raft.ElectionTimeoutMinMs;
-        succession.HandOver();
+        succession.HandOver("its binary lacks the ordered machine version");
     }
 
     /// <summary>
