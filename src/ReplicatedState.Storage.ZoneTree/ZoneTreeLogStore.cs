@@ -107,7 +107,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
                 newBase.Index <= log.LastIndex && TermAt(log, newBase.Index) == newBase.Term, "the new base is an entry of the log");
             log.CompactedEntries += newBase.Index - log.Base.Index;
             MoveBase(log, newBase, log.Snapshot);
-            // A merge writes all remaining entries again, so it has to free at least as many.
+            // A merge may write all remaining entries again, so it has to free at least as many.
             _compactedSinceMerge |= log.CompactedEntries >= log.LastIndex - newBase.Index;
         }
         catch (Exception error)
