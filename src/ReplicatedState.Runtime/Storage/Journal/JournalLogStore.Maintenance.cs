@@ -85,23 +85,29 @@ public sealed partial class JournalLogStore
         _disk.Delete(path);
     }
 
-    /// <summary>
-    /// Copies the live entries of the oldest segment forward if at least half of the sealed segments is garbage. Otherwise a group that
-    /// writes little would hold everything that the others have written since.
-    /// </summary>
-    private bool MoveEntries()
+    /// <summary>Whether at least half of the sealed segments is garbage, and waiting for the next compaction doesn't pay.</summary>
+    private bool IsCopyDue()
     {
-        if (_segments.Count < 2)
-            return false;
+        int sealedCount = _segments.Count - 1;
         long sealedBytes = 0;
         long liveBytes = 0;
-        for (int i = 0; i < _segments.Count - 1; i++)
+        for (int i = 0; i < sealedCount; i++)
         {
             sealedBytes += _segments[i].End;
             liveBytes += _segments[i].LiveBytes;
         }
 
-        if (liveBytes * 2 > sealedBytes)
+        // A single sealed segment usually ends with the log since the last snapshot, which the next snapshot frees without a copy.
+        return sealedCount > 0 && liveBytes * (sealedCount == 1 ? 16 : 2) <= sealedBytes;
+    }
+
+    /// <summary>
+    /// Copies the live entries of the oldest segment forward. Otherwise a group that writes little would hold everything that the others
+    /// have written since.
+    /// </summary>
+    private bool MoveEntries()
+    {
+        if (!IsCopyDue())
             return false;
         BeginBatch();
         JournalSegment oldest = _segments[0];

@@ -1,0 +1,57 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Testing;
+using static ReplicatedState.Storage.Tests.Log.Operations;
+
+namespace ReplicatedState.Storage.Tests.Log;
+
+/// <summary>The journal frees its segments without writing a busy group's log twice.</summary>
+public sealed class JournalCompactionTests
+{
+    private const string Directory = "/data/raft";
+    private const int SegmentBytes = 64 * 1024;
+    private const int EntryBytes = 256;
+    private const ulong EntriesPerSegment = SegmentBytes / EntryBytes;
+    private const ulong Segments = 100;
+    private const ulong Trailing = 10;
+    private static readonly GroupId Busy = new(1);
+    private readonly SimulatedDisk _disk = new(21);
+
+    /// <summary>With the defaults, a node takes a snapshot after one to two segments of log.</summary>
+    [Theory]
+    [InlineData(1.03)]
+    [InlineData(1.17)]
+    [InlineData(1.33)]
+    [InlineData(1.9)]
+    public void Entries_that_the_next_snapshot_covers_are_not_copied(double segmentsPerSnapshot)
+    {
+        ulong period = (ulong)(segmentsPerSnapshot * EntriesPerSegment);
+        string payload = new('a', EntryBytes - JournalRecord.HeaderBytes);
+        using var store = JournalLogStore.Open(_disk, Directory, new() { SegmentBytes = SegmentBytes, ZeroFillBytes = 4096 });
+        store.Write(GroupId.System, Append(Entry(1, 1, "in every oldest segment")).With(new HardState(1, default, 0)));
+        store.Write(Busy, HardState(1, 0, 0));
+        for (ulong index = 1; index <= Segments * EntriesPerSegment; index++)
+        {
+            store.Write(Busy, Append(Entry(index, 1, payload)));
+            if (index % period == 0)
+            {
+                store.SetSnapshot(Busy, Snapshot(index, 1));
+                store.Compact(Busy, new LogPosition(index - Trailing, 1));
+            }
+
+            if (index % 16 != 0)
+                continue;
+            store.Sync();
+            while (store.Maintain())
+            {
+            }
+
+            Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4);
+        }
+
+        Assert.True(JournalSegment.TryParseName(_disk.ListFiles(Directory).Where(IsSegment).Max()!, out ulong written));
+        Assert.InRange(written, Segments * 9 / 10, Segments * 103 / 100);
+    }
+
+    private static bool IsSegment(string name) => JournalSegment.TryParseName(name, out _);
+}
