@@ -22,6 +22,7 @@ public sealed partial class ZoneTreeLogStore
     private long _segmentBytes;
     private long _frozenBytes;
     private long _mergingBytes;
+    private long _mergedBytes;
     private bool _compactedSinceMerge;
     private Thread? _merge;
     private MergeResult _mergeResult;
@@ -35,7 +36,7 @@ public sealed partial class ZoneTreeLogStore
         try
         {
             worked = EndMerge() | _files.PrepareSpare();
-            if (_segmentBytes >= _options.SegmentBytes)
+            if (_segmentBytes >= _options.SegmentBytes || IsCleanUpDue)
             {
                 Freeze();
                 worked = true;
@@ -60,6 +61,11 @@ public sealed partial class ZoneTreeLogStore
     }
 
     private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _frozenBytes >= _options.FrozenBytesMax);
+
+    /// <summary>Only a merge frees a large disk segment. It needs a frozen segment, and at rest none fills up.</summary>
+    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _mergedBytes >= _options.FrozenBytesMax;
+
+    private HashSet<string> MergedFiles => [.. _tree.Maintenance.DiskSegment.GetFiles().Select(static file => file.FileName)];
 
     /// <summary>
     /// Starts a new writable segment. ZoneTree then prepares the next one on a pool thread, which includes syncs. The store waits for that,
@@ -146,6 +152,7 @@ public sealed partial class ZoneTreeLogStore
             throw new StorageFailedException(
                 $"A merge of the log's segments ended with {_mergeResult}: {_directory}. Check the disk, then restart the node.");
         _frozenBytes -= _mergingBytes;
+        _mergedBytes = _files.BytesOf(MergedFiles);
         _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
         return true;
     }

@@ -62,7 +62,11 @@ public sealed partial class ZoneTreeLogStore
             // From now on, the node relies on this data without writing it again, so it must be durable. A part of it may exist only in the
             // mapped tail, or in the operating system's cache if the last process was killed.
             store.Sync();
-            store._files.DeleteSegmentsExcept([.. store._tree.Maintenance.DiskSegment.GetFiles().Select(static file => file.FileName)]);
+            store._files.DeleteSegmentsExcept(store.MergedFiles);
+
+            // The last process may have ended between a compaction and its merge.
+            store._mergedBytes = store._files.BytesOf(store.MergedFiles);
+            store._compactedSinceMerge = store._mergedBytes > 2 * store._countedBytes;
             if (store._options.MergeOnOpen)
                 store.MergeAll();
             return store;

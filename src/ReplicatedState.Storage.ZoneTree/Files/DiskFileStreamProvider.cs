@@ -59,6 +59,13 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
             _segments.Delete(Path.Combine(_root, name));
     });
 
+    /// <summary>The summed sizes of files in the store's directory.</summary>
+    public long BytesOf(HashSet<string> names) => Attempt(() => names.Sum(name =>
+    {
+        using IStorageFile file = _disk.Open(Path.Combine(_root, name), FileOpenMode.Existing);
+        return file.Length;
+    }));
+
     public IFileStream CreateFileStream(
         string path, FileMode mode, FileAccess access, FileShare share, int bufferSize = 4096, FileOptions options = FileOptions.None) =>
         Attempt<IFileStream>(() =>

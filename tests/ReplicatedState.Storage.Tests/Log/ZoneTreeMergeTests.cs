@@ -65,6 +65,31 @@ public sealed class ZoneTreeMergeTests : IDisposable
         Assert.True(hasMerged);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Compaction_frees_the_disk_segment_although_no_write_follows_it(bool restarts)
+    {
+        var options = new ZoneTreeLogStoreOptions { MergeOnOwnThread = false, FrozenBytesMax = 50 * EntryBytes };
+        using ZoneTreeLogStore first = Open(options, onMerge: () => { });
+        Write(first, 100);
+        Assert.InRange(MergedBytes(), 100 * EntryBytes, long.MaxValue);
+
+        first.SetSnapshot(Group, Snapshot(100, 1));
+        first.Compact(Group, new LogPosition(98, 1));
+        if (restarts)
+            first.Dispose();
+        using ZoneTreeLogStore store = restarts ? Open(options, onMerge: () => { }) : first;
+        while (store.Maintain())
+        {
+        }
+
+        Assert.InRange(MergedBytes(), 2 * EntryBytes, 4 * EntryBytes);
+        Assert.Equal(2, store.Read(Group, 99, new Entry[4], long.MaxValue));
+
+        long MergedBytes() => Directory.GetFiles(_directory, "*.z").Sum(static file => new FileInfo(file).Length);
+    }
+
     private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)
     {
         IDisk disk = DispatchProxy.Create<IDisk, WatchedDisk>();
