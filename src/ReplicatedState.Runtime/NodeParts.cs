@@ -137,7 +137,7 @@ internal sealed class NodeParts
             spaceWatch,
             Cursors,
             new StarvationWatch(Node, services.IsThreadPoolWaiting),
-            new Maintenance(Node, slabs, Storage));
+            new Maintenance(Node, slabs, Storage, Space));
     }
 
     public NodeContext Node { get; }

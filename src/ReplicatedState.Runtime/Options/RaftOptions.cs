@@ -63,7 +63,7 @@ public sealed record RaftOptions
 
     /// <summary>
     /// <c>raft.trailing_logs</c>: the number of entries before a snapshot that stay in the log, so that a follower that is slightly behind
-    /// needs no snapshot. Default: 10,000.
+    /// needs no snapshot. A node with low disk space keeps none. Default: 10,000.
     /// </summary>
     public long TrailingLogs { get; init; } = 10_000;
 

@@ -114,17 +114,16 @@ public sealed class AdvancedOptionsTests
     [Fact]
     public void The_log_is_compacted_again_between_snapshots()
     {
-        TestCluster cluster = Formed(1, new AdvancedOptions(), EveryTenEntries with { TrailingLogs = 1000 });
+        TestCluster cluster = Formed(1, new AdvancedOptions { AutoCompaction = false }, EveryTenEntries with { TrailingLogs = 0 });
         TestNode node = cluster.Leader;
         Fill(cluster, 40);
         Assert.True(node.Group()!.SnapshotIndex > 0);
 
-        RaftOptions keepsLess = node.Options.Raft with { TrailingLogs = 0 };
-        node.Running!.Adjust(node.Options with { Raft = keepsLess });
+        node.Running!.Adjust(node.Options with { Advanced = new AdvancedOptions() });
         cluster.RunFor(5000);
         Assert.Equal(1UL, node.Group()!.FirstIndex);
 
-        node.Running.Adjust(node.Options with { Raft = keepsLess, Advanced = new AdvancedOptions { CompactionIntervalMs = 1000 } });
+        node.Running.Adjust(node.Options with { Advanced = new AdvancedOptions { CompactionIntervalMs = 1000 } });
         cluster.RunUntil(() => node.Group()!.FirstIndex == node.Group()!.SnapshotIndex + 1);
     }
 

@@ -182,16 +182,19 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public void A_leader_without_space_transfers_leadership_to_a_voter_with_space()
+    public void A_leader_without_space_answers_queries_until_a_majority_has_space_and_then_transfers_leadership()
     {
         TestCluster cluster = FormedWithMark(3);
         TestNode old = cluster.Leader;
-        TestNode[] others = [.. cluster.Nodes.Where(node => node != old)];
-        old.Space.Free = 999;
-        others[0].Space.Free = 999;
-        cluster.RunUntil(() => others[1].Leads());
-        old.Space.Free = 20_000;
-        cluster.RunUntil(() => cluster.IsSettled && !old.Running!.Status.IsSpaceLow);
+        TestNode other = cluster.Nodes.First(node => node != old);
+        (old.Space.Free, other.Space.Free) = (999, 999);
+        cluster.RunFor(10_000);
+        TestCall read = old.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => read.IsComplete);
+        Assert.Equal((true, ReplyStatus.Ok), (old.Leads(), read.Status));
+
+        other.Space.Free = 20_000;
+        cluster.RunUntil(() => cluster.HasOneLeader && cluster.Leader != old);
         TestCall write = cluster.Leader.Command(Tally.Add("a", 1));
         cluster.RunUntil(() => write.IsComplete);
         Assert.Equal(ReplyStatus.Ok, write.Status);
@@ -224,6 +227,70 @@ public sealed class SpaceTests
         Assert.Equal(0UL, node.Group()!.SnapshotIndex);
         node.Space.Free = 999;
         cluster.RunUntil(() => node.Group()!.SnapshotIndex > 200 && node.Group()!.FirstIndex > 200);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Nodes_whose_disks_are_nearly_full_drop_the_entries_behind_their_snapshots(int size)
+    {
+        TestCluster cluster = FormedWithMark(size, TestCluster.Raft with { SnapshotThreshold = 100, TrailingLogs = 10_000 });
+        TestCall[] calls = [.. Enumerable.Range(0, 200).Select(_ => cluster.Leader.Command(Tally.Add("a", 1)))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete) && cluster.Nodes.All(node => node.Group()!.SnapshotIndex > 0));
+        cluster.RunFor(5000);
+        Assert.All(cluster.Nodes, node => Assert.Equal(1UL, node.Group()!.FirstIndex));
+
+        foreach (TestNode node in cluster.Nodes)
+            node.Space.Free = 999;
+
+        cluster.RunUntil(() => cluster.Nodes.All(node => node.Group()!.FirstIndex > node.Group()!.SnapshotIndex));
+    }
+
+    [Fact]
+    public void A_follower_without_space_does_not_keep_its_leader_from_making_room_and_catches_up_later()
+    {
+        TestCluster cluster = FormedWithMark(3, TestCluster.Raft with { SnapshotThreshold = 100, TrailingLogs = 10_000 });
+        TestNode leader = cluster.Leader;
+        TestNode behind = cluster.Nodes.First(node => node != leader);
+        behind.Space.Free = 999;
+        cluster.RunUntil(() => behind.Running!.Status.IsSpaceLow);
+        TestCall[] calls = [.. Enumerable.Range(0, 300).Select(_ => leader.Command(Tally.Add("a", 1)))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete) && leader.Group()!.SnapshotIndex > 100);
+
+        foreach (TestNode node in cluster.Nodes)
+            node.Space.Free = 999;
+        cluster.RunUntil(() => leader.Group()!.FirstIndex > 100);
+
+        behind.Space.Free = 20_000;
+        cluster.RunUntil(() => behind.Group()!.LastIndex > 300);
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Fewer_trailing_entries_shorten_the_log_without_a_new_snapshot(bool restarts)
+    {
+        TestCluster cluster = FormedWithMark(1, TestCluster.Raft with { SnapshotThreshold = 100, TrailingLogs = 10_000 });
+        TestNode node = cluster.Leader;
+        TestCall[] calls = [.. Enumerable.Range(0, 120).Select(_ => node.Command(Tally.Add("a", 1)))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete) && node.Group()!.SnapshotIndex > 0);
+        cluster.RunFor(1000);
+        ulong snapshot = node.Group()!.SnapshotIndex;
+
+        node.Options = node.Options with { Raft = node.Options.Raft with { TrailingLogs = 10 } };
+        if (restarts)
+        {
+            node.Kill();
+            node.Start();
+        }
+        else
+        {
+            node.Running!.Adjust(node.Options);
+        }
+
+        cluster.RunUntil(() => node.Group()?.FirstIndex == snapshot - 9);
+        Assert.Equal(snapshot, node.Group()!.SnapshotIndex);
     }
 
     [Fact]

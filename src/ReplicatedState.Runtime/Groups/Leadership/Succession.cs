@@ -93,6 +93,19 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     public void TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries, nowMs)), reason);
 
+    /// <summary>Whether a majority of the voters is up and takes entries, without this node.</summary>
+    public bool OthersCanCommit(long nowMs)
+    {
+        int storing = 0;
+        foreach (RaftId voter in core.Status.Configuration.Voters)
+        {
+            if (voter != node.Identity.RaftId && reports.IsAround(voter, nowMs) && reports.RefusalOf(voter, nowMs) is null or Drained)
+                storing++;
+        }
+
+        return storing > core.Status.Configuration.Voters.Length / 2;
+    }
+
     private bool Note(bool isBegun, string reason)
     {
         if (isBegun)

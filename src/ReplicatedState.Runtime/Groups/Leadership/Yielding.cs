@@ -45,7 +45,8 @@ internal sealed class Yielding(
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
         core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion
             || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs);
-        if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs))
+        // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.
+        if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs))
             succession.TransferToFit("its disk is nearly full", mustTakeEntries: true, nowMs);
         YieldWhereStalled(nowMs);
         YieldWhereDrained(nowMs);

@@ -23,14 +23,20 @@ internal sealed class LogCompaction(
     /// </summary>
     private const ulong HeldBackTimesMax = 8;
 
+    private const long LowSpaceIntervalMs = 1000;
+
     private long _lastMs;
+    private long? _lastTrailing;
     private bool _isPostponed;
 
-    /// <summary>Compacts the log again after a while: followers that needed its oldest entries may have caught up.</summary>
+    /// <summary>
+    /// Compacts the log again after a while, because followers that needed its oldest entries may have caught up. Also does so at the start
+    /// and when <c>raft.trailing_logs</c> changes: a quiet group may take no further snapshot.
+    /// </summary>
     public void RepeatIfDue(long nowMs)
     {
-        long interval = node.Options.Advanced.CompactionIntervalMs;
-        if (_isPostponed || (interval > 0 && nowMs - _lastMs >= interval))
+        long interval = space.IsLow ? LowSpaceIntervalMs : node.Options.Advanced.CompactionIntervalMs;
+        if (_isPostponed || _lastTrailing != node.Options.Raft.TrailingLogs || (interval > 0 && nowMs - _lastMs >= interval))
             CompactBehind(log.Snapshot.Index, _isPostponed);
     }
 
@@ -39,7 +45,7 @@ internal sealed class LogCompaction(
     /// <param name="isOrdered">Whether an operator requested the snapshot.</param>
     public void CompactBehind(ulong snapshotIndex, bool isOrdered = false)
     {
-        _lastMs = core.Clock.MonotonicMs;
+        (_lastMs, _lastTrailing) = (core.Clock.MonotonicMs, node.Options.Raft.TrailingLogs);
         if (!isOrdered && !node.Options.Advanced.AutoCompaction)
             return;
         _isPostponed = node.IsLogHeld;
@@ -59,7 +65,8 @@ internal sealed class LogCompaction(
     {
         RaftOptions raft = node.Options.Raft;
         ulong trailing = (ulong)raft.TrailingLogs;
-        ulong target = snapshotIndex - Math.Min(snapshotIndex, trailing);
+        // Trailing entries may be what fills the disk. A node that kept them would never accept writes again.
+        ulong target = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, trailing);
         ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
         if (!space.IsLow)
             longest = Math.Max(longest, backlog.SnapshotInEntries);
