@@ -18,6 +18,7 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
 
     private readonly GrpcConnection _grpc = new(address, settings);
     private volatile bool _isTcpUnanswered;
+    private bool _hasWarned;
 
     /// <summary>
     /// Opens a stream, sends the greeting if there is one, and waits for the node's headers. If the node refuses the stream, the first read
@@ -33,16 +34,19 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
         for (Exception? failure = null; ;)
         {
             Metadata sent = offers > 0 ? [.. headers, TcpProtocol.Upgrade] : headers;
-            IDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, sent, greeting, cancellation).ConfigureAwait(false);
-            if (offers == 0 && failure is not null)
-                LogNoTcp(logger, address, failure is OperationCanceledException ? "no answer" : ConnectionFailure.Reason(failure));
-            if (offers == 0 || !TcpProtocol.HasUpgrade(stream.Headers))
+            GrpcDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, sent, greeting, cancellation).ConfigureAwait(false);
+            stream.IsFallback = offers == 0;
+            if (stream.IsFallback && !Interlocked.Exchange(ref _hasWarned, true))
+                LogNoTcp(logger, address, failure is null or OperationCanceledException ? "no answer" : ConnectionFailure.Reason(failure));
+            if (stream.IsFallback || !TcpProtocol.HasUpgrade(stream.Headers))
                 return stream;
             stream.Dispose();
             _grpc.CloseIfUnused();
             try
             {
-                return await OpenTcpAsync(name, headers, greeting, cancellation).ConfigureAwait(false);
+                IDialledStream tcp = await OpenTcpAsync(name, headers, greeting, cancellation).ConfigureAwait(false);
+                Volatile.Write(ref _hasWarned, false);
+                return tcp;
             }
             catch (Exception e) when (ConnectionFailure.IsOne(e))
             {

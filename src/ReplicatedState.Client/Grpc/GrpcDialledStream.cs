@@ -13,12 +13,14 @@ internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexSt
 
     public string Transport => "gRPC";
 
+    public bool IsFallback { get; set; }
+
     public Metadata Headers { get; private set; } = Metadata.Empty;
 
     public IReadOnlyList<string>? CertificateNames => connection.CertificateNames;
 
     /// <inheritdoc cref="Connections.NodeDialler.OpenAsync"/>
-    public static async Task<IDialledStream> OpenAsync(
+    public static async Task<GrpcDialledStream> OpenAsync(
         GrpcConnection connection, StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
     {
         var method = new Method<IOutgoingMessage, WireMessage>(

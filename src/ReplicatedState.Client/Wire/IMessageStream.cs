@@ -34,6 +34,9 @@ internal interface IDialledStream : IMessageStream, IDisposable
     /// <summary>The transport's name, for logs.</summary>
     string Transport { get; }
 
+    /// <summary>Whether the stream uses gRPC only because the node wasn't reached over TCP.</summary>
+    bool IsFallback => false;
+
     /// <summary>The names in the node's certificate; null if the connection isn't encrypted.</summary>
     IReadOnlyList<string>? CertificateNames { get; }
 

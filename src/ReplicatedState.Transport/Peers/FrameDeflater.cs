@@ -12,6 +12,9 @@ internal sealed class FrameDeflater(int level) : IDisposable
     /// <summary>Smaller messages aren't compressed: the overhead and the CPU time of deflate outweigh the saved bytes.</summary>
     public const int MessageSizeMin = 1024;
 
+    /// <summary>Larger messages are compressed on the thread pool, because they can take milliseconds.</summary>
+    public const int InlineSizeMax = 16 * 1024;
+
     /// <summary>The largest buffer that is kept for the next message. A larger one is used once.</summary>
     private const int KeptBytesMax = 512 * 1024;
 

@@ -15,6 +15,9 @@ namespace ReplicatedState.Transport.Peers;
 /// </summary>
 internal sealed partial class LaneSender : IDisposable
 {
+    /// <summary>A lane that fell back to gRPC tries TCP again after this many of the longest delays between two dials.</summary>
+    private const int FallbackDelays = 15;
+
     private static readonly TimeSpan DelayAfterReset = TimeSpan.FromMilliseconds(20);
 
     private readonly CancellationTokenSource _stop = new();
@@ -106,7 +109,12 @@ internal sealed partial class LaneSender : IDisposable
         _lastFailure = null;
         (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
         while (end.Next is { } next)
-            end = await ServeAsync(next).ConfigureAwait(false);
+        {
+            if (next.Transport != stream.Transport)
+                LogUp(_logger, Level, _lane, _address, next.Transport);
+            end = await ServeAsync(stream = next).ConfigureAwait(false);
+        }
+
         _stop.Token.ThrowIfCancellationRequested();
         _dialler.OnDisconnected(_lane);
         LogDown(_logger, Level, _lane, _address, end.Reason);
@@ -203,7 +211,7 @@ internal sealed partial class LaneSender : IDisposable
     {
         using var serving = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         _queue.Resume();
-        Task<IDialledStream?> renewal = RenewAsync(stream is TcpDialledStream, serving.Token);
+        Task<IDialledStream?> renewal = RenewAsync(stream, serving.Token);
         Task<string?> writing = WriteAsync(stream, _frameSizeMax, serving.Token);
         string? failure = null;
         try
@@ -235,22 +243,41 @@ internal sealed partial class LaneSender : IDisposable
     /// Opens the next stream at the connection's maximum age, and only then ends the present one: handshakes can take longer than an
     /// election timeout. Returns null if that fails, or the present one ends first.
     /// </summary>
-    private async Task<IDialledStream?> RenewAsync(bool knowsTcp, CancellationToken serving)
+    private async Task<IDialledStream?> RenewAsync(IDialledStream present, CancellationToken serving)
     {
         try
         {
-            await Task.Delay(ConnectionAge.Draw(_options.Connections.MaxAge), _time, serving).ConfigureAwait(false);
+            Task aged = Task.Delay(ConnectionAge.Draw(_options.Connections.MaxAge), _time, serving);
+
+            // What kept TCP from passing may be over. If this fails, the present stream stays.
+            while (present.IsFallback && !serving.IsCancellationRequested
+                && await Task.WhenAny(aged, Task.Delay(FallbackDelay, _time, serving)).ConfigureAwait(false) != aged)
+            {
+                if (await TryGreetAsync(knowsTcp: false, serving).ConfigureAwait(false) is { } next)
+                    return next;
+            }
+
+            await aged.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return await TryGreetAsync(present is TcpDialledStream, serving).ConfigureAwait(false);
+        }
+        finally
+        {
+            _queue.Pause();
+        }
+    }
+
+    private async Task<IDialledStream?> TryGreetAsync(bool knowsTcp, CancellationToken serving)
+    {
+        try
+        {
+            serving.ThrowIfCancellationRequested();
             using var timeout = new CancellationTokenSource(_options.Timeout, _time);
             using var opening = CancellationTokenSource.CreateLinkedTokenSource(serving, timeout.Token);
             return await GreetAsync(knowsTcp, opening.Token).ConfigureAwait(false);
         }
         catch (Exception)
         {
-            return null; // the lane goes down and is dialled again, which reports the cause
-        }
-        finally
-        {
-            _queue.Pause();
+            return null; // a lane that goes down is dialled again, which reports the cause
         }
     }
 
@@ -276,6 +303,9 @@ internal sealed partial class LaneSender : IDisposable
                 }
                 else
                 {
+                    // This loop continues on the thread that queued the frame. A shard sends no heartbeats while it compresses.
+                    if (deflater is not null && message.Size > FrameDeflater.InlineSizeMax)
+                        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
                     if (deflater is not null)
                         message.Deflate(deflater);
                     await writer.WriteAsync(message, CancellationToken.None).ConfigureAwait(false);
@@ -309,6 +339,9 @@ internal sealed partial class LaneSender : IDisposable
         _lastFailure = reason;
         LogNotUp(_logger, Level, _lane, _address, reason);
     }
+
+    private TimeSpan FallbackDelay =>
+        TimeSpan.FromTicks(Math.Min(ConnectionAge.Longest.Ticks / FallbackDelays, _options.ReconnectDelayMax.Ticks) * FallbackDelays);
 
     /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
     private LogLevel Level => _lane == Lane.Control && !_dialler.IsProbe ? LogLevel.Information : LogLevel.Debug;

@@ -36,6 +36,24 @@ public sealed class CompressionTests
         Assert.Empty(pair.Dialler.Disconnects);
     }
 
+    /// <summary>Compressing noise allocates at least its size, which shows the thread that did it.</summary>
+    [Fact]
+    public async Task A_large_frame_is_not_compressed_on_the_thread_that_sends_it()
+    {
+        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true);
+        byte[] noise = new byte[2_000_000];
+        new Random(1).NextBytes(noise);
+
+        for (int sent = 1; sent <= 3; sent++)
+        {
+            FrameBuffer frame = Frame.Of(noise);
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.True(pair.Link.TrySend(Lane.Bulk, frame));
+            Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, noise.Length / 2);
+            await Wait.UntilAsync(() => pair.Receiver.Frames(Lane.Bulk).Count() == sent, "the frame arrived");
+        }
+    }
+
     [Fact]
     public void Only_large_compressible_messages_are_deflated()
     {

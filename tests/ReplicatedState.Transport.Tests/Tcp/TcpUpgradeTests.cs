@@ -44,6 +44,37 @@ public sealed class TcpUpgradeTests
     }
 
     [Fact]
+    public async Task Lanes_that_fell_back_to_gRPC_return_to_TCP_without_going_down_or_repeating_the_warning()
+    {
+        int refused = 0;
+        bool passesTcp = false;
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: options => options.ReconnectDelay = options.ReconnectDelayMax = TimeSpan.FromMilliseconds(10),
+            isTcp: true,
+            listen: endpoint => endpoint.Use(next => async connection =>
+            {
+                ReadResult first = await connection.Transport.Input.ReadAsync();
+                bool passes = first.Buffer.FirstSpan.StartsWith("PRI"u8) || Volatile.Read(ref passesTcp);
+                connection.Transport.Input.AdvanceTo(first.Buffer.Start);
+                if (passes)
+                    await next(connection);
+                else
+                    Interlocked.Increment(ref refused);
+            }));
+        host.Transport.Start(new RecordingReceiver());
+        var dialler = new RecordingDialler();
+        using IPeerLink link = host.Transport.Connect(host.Address, dialler);
+        await host.LoggedAsync("is up (gRPC)", times: 3);
+        await Wait.UntilAsync(() => Volatile.Read(ref refused) >= 18, "the lanes try TCP again");
+        Assert.InRange(host.Log.Lines.Count(line => line.Text.Contains("is reached only over gRPC", StringComparison.Ordinal)), 1, 3);
+
+        Volatile.Write(ref passesTcp, true);
+
+        await host.LoggedAsync("is up (TCP)", times: 3);
+        Assert.Empty(dialler.Disconnects);
+    }
+
+    [Fact]
     public async Task A_TCP_connection_that_is_lost_while_it_opens_is_dialled_again()
     {
         int connections = 0;
