@@ -99,6 +99,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>In a node's own client, whose first endpoint is that node: whether it leads a machine.</summary>
     internal Func<string?, bool> OwnNodeLeads { get; set; } = static _ => false;
 
+    /// <summary>In a node's own client: whether that node has a leader, and a state of a machine to answer from.</summary>
+    internal Func<string?, bool> OwnNodeServes { get; set; } = static _ => false;
+
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 

@@ -50,6 +50,13 @@ internal sealed class CallIntake(NodeParts parts)
             return;
         }
 
+        // A removed node's state never changes again, so a client that got answers here would stay behind for good.
+        if (request.Kind is RequestKind.Query or RequestKind.Watch && replica.Id != GroupId.System && parts.Supervisor.IsRemoved)
+        {
+            Reject(request, ReplyStatus.NoLeader, $"Node '{_node.Options.Name}' isn't a member of the cluster, and answers no queries.");
+            return;
+        }
+
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
         if (!replica.Parts.Completions.TryAdmit(request))

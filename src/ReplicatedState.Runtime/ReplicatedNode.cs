@@ -328,6 +328,10 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     /// <summary>Whether this node leads a machine, as far as it knows. Any thread.</summary>
     internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
 
+    /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
+    internal bool Serves(string? machine) => _parts is { Supervisor.IsRemoved: false } parts
+        && parts.Groups.Find(machine)?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null };
+
     private void OnClosed()
     {
         NodeParts parts = _parts!;

@@ -39,6 +39,9 @@ internal sealed class Supervisor(
     /// <summary>Why the node takes no part in a cluster, for operators; null while it does. Any thread.</summary>
     public string? WaitReason => Volatile.Read(ref _waitReason);
 
+    /// <inheritdoc cref="MemberWatch.IsRemoved"/>
+    public bool IsRemoved => members.IsRemoved;
+
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
     {

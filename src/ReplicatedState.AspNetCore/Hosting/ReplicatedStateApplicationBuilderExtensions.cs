@@ -215,6 +215,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         var others = new GrpcEndpointFactory(options, provider.GetService<ILoggerFactory>());
         ReplicatedNode node = provider.GetRequiredService<ReplicatedNode>();
         options.OwnNodeLeads = node.Leads;
+        options.OwnNodeServes = node.Serves;
         return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 

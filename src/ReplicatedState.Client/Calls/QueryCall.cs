@@ -5,7 +5,8 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>One query call. A query changes nothing, so every attempt may be repeated on any node.</summary>
 /// <remarks>
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
-/// configured node. A node's own client asks that node first while it leads: a former leader answers too, and would be asked for ever.
+/// configured node. A node's own client asks that node first while it can answer alone: another node answers too, and would be asked for
+/// ever.
 /// </remarks>
 internal sealed class QueryCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
 {
@@ -24,7 +25,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         get
         {
             (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
-            return preferred != own && !_wasSent && Environment.Options.OwnNodeLeads(route.Machine) ? own : preferred;
+            return preferred != own && !_wasSent && OwnNodeAnswersAlone ? own : preferred;
         }
     }
 
@@ -32,6 +33,10 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease ? route.Leader : route.Nearest;
 
     protected override LeaderWait LeaderWait => route.LeaderWait;
+
+    private bool OwnNodeAnswersAlone => _consistency.Level == ConsistencyLevel.Local
+        ? Environment.Options.OwnNodeServes(route.Machine)
+        : Environment.Options.OwnNodeLeads(route.Machine);
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>

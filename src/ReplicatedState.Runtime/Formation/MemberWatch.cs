@@ -16,6 +16,10 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
     private readonly HashSet<RaftId> _away = [];
     private SystemState _seen = SystemState.Empty;
     private string? _apart;
+    private volatile bool _isRemoved;
+
+    /// <summary>Whether this node has learned of its removal from the cluster. Any thread.</summary>
+    public bool IsRemoved => _isRemoved;
 
     /// <summary>Checks the members, and returns why this node takes no part in the cluster; null if it does.</summary>
     public string? Look(long nowMs)
@@ -34,6 +38,7 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
 
         _seen = cluster;
         WarnOfStrangers(cluster);
+        _isRemoved = HasLeft || PeersSayRemoved();
         string? apart = WhyApart();
         if (apart is not null && apart != _apart)
             node.Log.Refused(apart);
@@ -72,11 +77,26 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
         }
     }
 
+    private bool HasLeft => replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { Voters.Length: > 0 } members
+        && !members.IsMember(node.Identity.RaftId);
+
+    /// <summary>A node that was away during its removal, or has restarted since, learns of it only from refusals.</summary>
+    private bool PeersSayRemoved()
+    {
+        bool isSaid = false;
+        foreach (Peer peer in peers.All)
+        {
+            if (peer.IsConnected)
+                return false;
+            isSaid |= peer.SaysRemoved;
+        }
+
+        return isSaid;
+    }
+
     private string? WhyApart()
     {
-        if (replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { } members
-            && members.Voters.Length > 0
-            && !members.IsMember(node.Identity.RaftId))
+        if (HasLeft)
             return $"Node '{node.Options.Name}' was removed from the cluster. "
                 + "Stop it; or empty its data directory and add it as a new member.";
         // The data directory holds a cluster of one, although this node was to be a member of a larger one. It would accept writes that the

@@ -14,6 +14,9 @@ namespace ReplicatedState.Runtime.Peers;
 /// </summary>
 internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatalog machines, PeerRegistry peers, EncodingFile encodings)
 {
+    /// <summary>How every release begins its refusal of a removed node.</summary>
+    public const string Removed = "Removed:";
+
     private const int OthersMax = 64;
     private const int WipedFreshMs = 10_000;
     private readonly Lock _gate = new();
@@ -265,7 +268,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     private string? JudgeName(Greeting other)
     {
         if (view.State.Removed.Contains(other.Node))
-            return $"Removed: node '{other.Name}' with the RaftId {other.Node} was removed from the cluster. "
+            return $"{Removed} node '{other.Name}' with the RaftId {other.Node} was removed from the cluster. "
                 + "Empty its data directory and add it as a new one.";
         Member? namesake = view.State.MemberNamed(other.Name);
         // As long as this node isn't in its own records, it is still reading them, and they may be out of date.

@@ -64,6 +64,13 @@ internal sealed class Peer : IDisposable
         set => Volatile.Write(ref _refusal, value);
     }
 
+    /// <summary>Whether its last answer said that this node was removed from the cluster. Any thread.</summary>
+    public bool SaysRemoved
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Whether the node has been dialled for this long without an answer.</summary>
     public bool IsSilent(long nowMs, long forMs = SilenceMs) => !IsConnected && nowMs - Volatile.Read(ref _downSinceMs) >= forMs;
 

@@ -30,6 +30,7 @@ internal sealed class PeerDialler(
         }
 
         peer.Refusal = answer.Refusal is { } refusal ? $"Node '{answer.Name}' at {peer.Address} refuses this node: {refusal}" : null;
+        peer.SaysRemoved = answer.Refusal?.StartsWith(Handshake.Removed, StringComparison.Ordinal) == true;
         if (peer.Refusal is { } refused)
             return Refuse(refused);
         if (handshake.Judge(answer, proof) is { } objection)

@@ -67,6 +67,21 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task Local_queries_of_a_nodes_own_client_return_to_that_node_when_it_serves_again()
+    {
+        bool serves = false;
+        var cluster = new ScriptedCluster(sent => serves || sent.Address != "a:1" ? Reply.Ok() : Reply.NotSent());
+        await using var client = new TestClient(cluster, options => options.OwnNodeServes = _ => serves);
+
+        await client.QueryAsync("q", ReadConsistency.Local);
+        await client.QueryAsync("q", ReadConsistency.Local);
+        serves = true;
+        await client.QueryAsync("q", ReadConsistency.Local);
+
+        Assert.Equal(["a:1", "b:1", "b:1", "a:1"], cluster.Log.Select(sent => sent.Address));
+    }
+
+    [Fact]
     public async Task The_leader_is_remembered_for_each_machine()
     {
         var cluster = new ScriptedCluster(sent =>

@@ -80,6 +80,31 @@ public sealed class MembershipTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_removed_member_refuses_local_queries_so_that_clients_go_elsewhere(bool isAway)
+    {
+        // After a restart without a leader, the node finds its machine only in a snapshot of the cluster's records.
+        TestCluster cluster = TestCluster.Formed(4, raft: TestCluster.Raft with { SnapshotThreshold = 1 });
+        cluster.RunFor(5_000);
+        TestNode removed = cluster.Nodes.First(node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        Assert.Equal(ReplyStatus.Ok, removed.Query(Tally.TotalOf("a"), ReadConsistency.Local).Status);
+
+        if (isAway)
+            removed.Kill();
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.RemoveMember, removed.Name));
+        cluster.RunFor(5_000);
+        if (isAway)
+            removed.Start();
+        cluster.RunUntil(() => removed.Running!.Status.WaitReason?.Contains("was removed", StringComparison.Ordinal) == true);
+        cluster.RunUntil(() => removed.Group() is not null);
+
+        TestCall refused = removed.Query(Tally.TotalOf("a"), ReadConsistency.Local);
+        Assert.Equal(ReplyStatus.NoLeader, refused.Status);
+        Assert.Contains("isn't a member", refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_joining_node_that_knows_only_a_follower_is_reached_by_the_leader()
     {
