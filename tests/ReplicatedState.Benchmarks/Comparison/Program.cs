@@ -68,6 +68,16 @@ for (int round = 1; round <= rounds; round++)
 
 table.Print();
 ratios.Print();
+if (Environment.GetEnvironmentVariable("PROFILE") is { Length: > 0 } profiled)
+{
+    Console.WriteLine(Profile.Header);
+    foreach (Step step in steps)
+    {
+        foreach (Cluster cluster in clusters.Where(cluster => profiled.Split(' ').Contains(cluster.Name) && cluster.Serves(step)))
+            Console.WriteLine(await Profile.MeasureAsync(cluster, step, args[3]));
+    }
+}
+
 return 0;
 
 // The just-in-time compiler shares the cores with the load, and needs a minute on a slow machine. So no fixed time is enough.

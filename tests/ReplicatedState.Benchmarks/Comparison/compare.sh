@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Prints the table of docs/performance.md: three nodes of each system run on this machine, and the systems take turns.
-# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [TMPDIR=/var/tmp] compare.sh [rounds]
+# Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [PROFILE=tcp] [TMPDIR=/var/tmp] compare.sh [rounds]
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
-# BYTES is the size of a value, and TMPDIR is on the measured disk.
+# BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time)
 # and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail
@@ -12,6 +12,7 @@ refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
 [ -z "$(ss -Hltn 'sport >= :23700 and sport < :23820')" ] || refuse 'Another process listens on a port from 23700 to 23819. End it first.'
+[ -z "${PROFILE:-}" ] || perf stat -a -e cpu-clock true &>/dev/null || refuse 'PROFILE needs perf (apt-get install linux-perf), and root.'
 # Not /tmp, which may be in memory, where a sync costs nothing.
 data=$(mktemp -d -p "${TMPDIR:-/var/tmp}")
 trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
@@ -35,6 +36,8 @@ run() {
   local peers=$(($3 + 5)) url=http://127.0.0.1 ours=KvNode/bin/Release/net10.0/KvNode.dll
   local place=("$2" "$peers" "$3" 3 "$data/$1$2")
   export CONSENSUS_ADVANCED__ENABLE_LEASED_READS=true
+  # Lets perf name compiled methods. Every system gets it, so that the ratios stay fair.
+  [ -z "${PROFILE:-}" ] || export DOTNET_PerfMapEnabled=3 DOTNET_EnableWriteXorExecute=0 DOTNET_PerfMapShowOptimizationTiers=0
   case $1 in
     grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
     journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
@@ -60,5 +63,5 @@ for system in $systems; do
   port=$((port + 10))
 done
 
-dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
+dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(?=${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
   refuse "$(tail -n 5 "$data"/*.log)"
