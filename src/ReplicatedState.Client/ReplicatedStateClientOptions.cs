@@ -102,6 +102,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>In a node's own client: whether that node has a leader, and a state of a machine to answer from.</summary>
     internal Func<string?, bool> OwnNodeServes { get; set; } = static _ => false;
 
+    /// <summary>In a node's own client: the members' addresses, which other clients get with their replies.</summary>
+    internal Func<string>? OwnNodeMembers { get; set; }
+
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 

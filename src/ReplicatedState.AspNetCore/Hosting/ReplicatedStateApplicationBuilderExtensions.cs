@@ -216,6 +216,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         ReplicatedNode node = provider.GetRequiredService<ReplicatedNode>();
         options.OwnNodeLeads = node.Leads;
         options.OwnNodeServes = node.Serves;
+        options.OwnNodeMembers = () => node.MemberAddresses;
         return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 

@@ -10,6 +10,9 @@ namespace ReplicatedState.Client.Calls;
 /// </remarks>
 internal abstract class RetriedCall(CallEnvironment environment)
 {
+    /// <summary>Longer than an election, so that a node's own client stays in its process while the group only changes leaders.</summary>
+    private static readonly TimeSpan OwnNodePatience = TimeSpan.FromSeconds(3);
+
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private (string Node, string? Reason) _lastFailure;
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
@@ -154,6 +157,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
         _lastRefusal = reply.Status == ReplyStatus.OutcomeUnknown ? _lastRefusal : Refusal.ToException(reply);
         if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
             return AttemptOutcome.Failed(End(_lastRefusal!));
+        if (Environment.Options.OwnNodeMembers is { } members && Lifetime - Remaining >= OwnNodePatience)
+            Environment.Directory.Learn(members());
         switch (reply.Status)
         {
             case ReplyStatus.NotLeader:

@@ -56,7 +56,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// Adds the members of the cluster that a node reported, so that later calls can reach nodes that were added or moved after the client
     /// was created.
     /// </summary>
-    private void Learn(string members)
+    public void Learn(string members)
     {
         string[] addresses = members.Split(',', StringSplitOptions.RemoveEmptyEntries);
         lock (_gate)

@@ -82,6 +82,19 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task A_nodes_own_client_asks_the_other_members_when_that_node_stays_without_a_leader()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
+        await using var client = new TestClient(cluster, options => options.OwnNodeMembers = () => "a:1,b:1", "a:1");
+
+        Task<string> query = client.QueryAsync("q");
+        await client.AdvanceUntilEndAsync(query);
+
+        Assert.Equal("done", await query);
+        Assert.Equal(["a:1", "a:1", "b:1"], cluster.Log.Select(sent => sent.Address).TakeLast(3));
+    }
+
+    [Fact]
     public async Task The_leader_is_remembered_for_each_machine()
     {
         var cluster = new ScriptedCluster(sent =>
