@@ -71,8 +71,9 @@ public sealed class ZoneTreeMergeTests : IDisposable
     public void Compaction_frees_the_disk_segment_although_no_write_follows_it(bool restarts)
     {
         var options = new ZoneTreeLogStoreOptions { MergeOnOwnThread = false, FrozenBytesMax = 50 * EntryBytes };
-        using ZoneTreeLogStore first = Open(options, onMerge: () => { });
-        Write(first, 100);
+        using (ZoneTreeLogStore writer = Open(options, onMerge: () => { }))
+            Write(writer, 100);
+        using ZoneTreeLogStore first = Open(options with { MergeOnOpen = true }, onMerge: () => { }); // leaves no frozen segment
         Assert.InRange(MergedBytes(), 100 * EntryBytes, long.MaxValue);
 
         first.SetSnapshot(Group, Snapshot(100, 1));
