@@ -324,7 +324,6 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
 
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 
-    /// <summary>Closes everything when all shards are done, on the last one's thread.</summary>
     /// <summary>Whether this node leads a machine, as far as it knows. Any thread.</summary>
     internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
 
@@ -332,6 +331,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     internal bool Serves(string? machine) => _parts is { Supervisor.IsRemoved: false } parts
         && parts.Groups.Find(machine)?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null };
 
+    /// <summary>Closes everything when all shards are done, on the last one's thread.</summary>
     private void OnClosed()
     {
         NodeParts parts = _parts!;

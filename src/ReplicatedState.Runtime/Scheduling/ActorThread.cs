@@ -32,6 +32,7 @@ internal sealed class ActorThread : IWakeHandle
     private long _sleepsUntilMs = long.MaxValue;
     private long _wakeUps;
     private volatile bool _stopping;
+    private volatile bool _finishes;
 
     public ActorThread(IActor actor, IClock clock)
     {
@@ -56,6 +57,8 @@ internal sealed class ActorThread : IWakeHandle
 
     /// <summary>Whether the thread sleeps and nothing has woken it.</summary>
     public bool IsAsleep => _state == State.Parked && !IsSignalled;
+
+    public bool HasEnded => !_thread.IsAlive;
 
     /// <summary>Whether the thread also waits for its alarm. Until then it can still notice a signal, and run the turn itself.</summary>
     public bool IsWaiting => IsAsleep && _thread.ThreadState.HasFlag(ThreadState.WaitSleepJoin);
@@ -87,6 +90,14 @@ internal sealed class ActorThread : IWakeHandle
         _alarm.Set();
         if (Thread.CurrentThread != _thread)
             _thread.Join();
+    }
+
+    /// <summary>Like <see cref="Stop"/>, but an actor that was woken gets its turn first.</summary>
+    public void Finish()
+    {
+        if (!_stopping)
+            _finishes = true;
+        Stop();
     }
 
     /// <summary>Runs turns on the calling thread if the actor is still parked, and returns how many.</summary>
@@ -132,6 +143,12 @@ internal sealed class ActorThread : IWakeHandle
             if (!hasWorked && !SignalledWhileSpinning())
                 Park();
         }
+
+        if (_finishes && IsSignalled)
+        {
+            Turn();
+            handoff?.Release();
+        }
     }
 
     private bool Turn()
@@ -170,7 +187,8 @@ internal sealed class ActorThread : IWakeHandle
             {
                 // If the actor is borrowed, its borrower sees the signal.
                 Interlocked.Exchange(ref _sleepsUntilMs, long.MaxValue);
-                Interlocked.Exchange(ref _signalled, 1);
+                if (!_stopping)
+                    Interlocked.Exchange(ref _signalled, 1);
                 if (Interlocked.CompareExchange(ref _state, State.Running, State.Parked) == State.Parked)
                     break;
                 _alarm.WaitOne();

@@ -29,23 +29,25 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
     {
         ActorThread? thread;
         lock (_gate)
-        {
-            thread = _threads.Find(candidate => ReferenceEquals(candidate.Actor, actor));
-            if (thread is not null)
-                _threads.Remove(thread);
-        }
-
+            thread = Find(actor);
         thread?.Stop();
+
+        // An actor that removes itself is still in its turn. Its thread stays listed, so that Dispose waits for it.
+        lock (_gate)
+            _threads.RemoveAll(static listed => listed.HasEnded);
     }
 
     /// <summary>How often the actor's thread left its park, after a signal or at a requested time. For tests and metrics.</summary>
     public long WakeUps(IActor actor)
     {
         lock (_gate)
-            return _threads.Find(candidate => ReferenceEquals(candidate.Actor, actor))?.WakeUps ?? 0;
+            return Find(actor)?.WakeUps ?? 0;
     }
 
-    /// <summary>Stops all threads.</summary>
+    /// <summary>
+    /// Stops all threads, and waits for them. An actor that was woken gets its turn first, so a node that was disposed has closed its data
+    /// directory when this returns.
+    /// </summary>
     public void Dispose()
     {
         ActorThread[] threads;
@@ -53,10 +55,11 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
         {
             _disposed = true;
             threads = [.. _threads];
-            _threads.Clear();
         }
 
         foreach (ActorThread thread in threads)
-            thread.Stop();
+            thread.Finish();
     }
+
+    private ActorThread? Find(IActor actor) => _threads.FindLast(thread => ReferenceEquals(thread.Actor, actor));
 }

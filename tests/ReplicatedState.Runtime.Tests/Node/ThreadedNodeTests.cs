@@ -50,6 +50,19 @@ public sealed class ThreadedNodeTests
     }
 
     [Fact]
+    public void A_node_that_is_disposed_with_its_scheduler_frees_its_data_directory()
+    {
+        for (int run = 0; run < 50; run++)
+        {
+            var disk = new SimulatedDisk(1);
+            using (var scheduler = new ThreadedScheduler(new SystemClock()))
+            using (ReplicatedNode node = NewNode(scheduler, clock: null, disk))
+                node.Start();
+            DataDirectory.Open(disk, "/data").Dispose();
+        }
+    }
+
+    [Fact]
     public async Task A_single_caller_proposes_on_its_own_thread_and_the_node_applies_on_another()
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
@@ -142,7 +155,7 @@ public sealed class ThreadedNodeTests
         return node;
     }
 
-    private static ReplicatedNode NewNode(IScheduler scheduler, IClock? clock) => new(
+    private static ReplicatedNode NewNode(IScheduler scheduler, IClock? clock, SimulatedDisk? disk = null) => new(
         new NodeOptions
         {
             Name = "n1",
@@ -153,7 +166,7 @@ public sealed class ThreadedNodeTests
         new NodeServices
         {
             OpenLogStore = _ => new MemoryLogStore(),
-            Disk = new SimulatedDisk(1),
+            Disk = disk ?? new SimulatedDisk(1),
             Transport = new PeerlessTransport(),
             Scheduler = scheduler,
             Clock = clock ?? new SystemClock(),
