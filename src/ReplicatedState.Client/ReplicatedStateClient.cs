@@ -37,6 +37,7 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
         _options = options;
         _environment = new CallEnvironment(
             options, new EndpointDirectory(options.Endpoints, endpoints, OnSilence), new RetryLoop(options.TimeProvider));
+        _environment.Directory.Moving += AbandonSessions;
     }
 
     /// <summary>Returns the channel to a machine, for its generated client.</summary>
@@ -97,6 +98,13 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
         var route = new MachineRoute(state.machine, state._environment);
         return (route, new MachineChannel(state._environment, route, route.Seen));
     }, (machine, _environment));
+
+    /// <summary>A session's id is a log index, so another cluster may have given the same id to another client.</summary>
+    private void AbandonSessions()
+    {
+        foreach ((MachineRoute route, _) in _machines.Values)
+            route.Sessions.Abandon();
+    }
 
     /// <summary>
     /// Starts a leader search when a node is silent. The replies of the other nodes show whether it is merely busy, or stalled or

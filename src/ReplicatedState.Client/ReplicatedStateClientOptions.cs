@@ -105,6 +105,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>In a node's own client: the members' addresses, which other clients get with their replies.</summary>
     internal Func<string>? OwnNodeMembers { get; set; }
 
+    /// <summary>In a node's own client: that node's cluster, which the client never leaves.</summary>
+    internal Func<Wire.ClusterIdentity>? OwnNodeCluster { get; set; }
+
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 

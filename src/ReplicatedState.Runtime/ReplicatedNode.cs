@@ -140,6 +140,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         }
     }
 
+    /// <inheritdoc/>
+    NodeIdentity? IRequestSink.Identity => _parts?.Node.Identity;
+
     /// <summary>
     /// Locks and reads the data directory, formats an empty one, and starts to take part in the cluster. Returns without waiting for a
     /// leader.

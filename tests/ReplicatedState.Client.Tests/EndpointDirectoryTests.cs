@@ -36,6 +36,8 @@ public sealed class EndpointDirectoryTests
 
         public Action<string>? OnMembers { get; set; }
 
+        public Action? OnMove { get; set; }
+
         public void EndCalls(string reason)
         {
         }

@@ -1,6 +1,7 @@
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Transport.Clients;
 
 namespace ReplicatedState.AspNetCore.Gateway;
@@ -13,6 +14,8 @@ namespace ReplicatedState.AspNetCore.Gateway;
 internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration configuration, CallForwarder forwarder) : IClientGateway
 {
     public string MemberAddresses => node.ClientAddresses?.All ?? "";
+
+    NodeIdentity? IRequestSink.Identity => ((IRequestSink)node).Identity;
 
     public IRequestSink SinkFor(string? dialled) => IsSame(dialled, configuration.Addresses.AdvertisedPeer) ? node : this;
 

@@ -217,6 +217,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         options.OwnNodeLeads = node.Leads;
         options.OwnNodeServes = node.Serves;
         options.OwnNodeMembers = () => node.MemberAddresses;
+        options.OwnNodeCluster = () => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
         return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 

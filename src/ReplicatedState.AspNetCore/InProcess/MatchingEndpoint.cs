@@ -25,6 +25,12 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     }
 
     /// <inheritdoc/>
+    public Action? OnMove
+    {
+        set => _remote?.OnMove = value;
+    }
+
+    /// <inheritdoc/>
     public string Address => endpoint.Address;
 
     /// <inheritdoc/>

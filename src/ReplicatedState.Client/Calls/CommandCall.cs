@@ -49,8 +49,18 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         _caller = null;
     }
 
-    public override ValueTask PrepareAsync(CancellationToken cancellationToken) =>
-        !_slot.IsEmpty || !_key.IsEmpty || route.Sessions.TryTake(out _slot) ? ValueTask.CompletedTask : TakeSlotAsync(cancellationToken);
+    public override ValueTask PrepareAsync(CancellationToken cancellationToken)
+    {
+        if (_slot.Session is { IsAbandoned: true })
+        {
+            if (MayHaveExecuted)
+                throw new ClusterUnreachableException("The cluster that got the command was replaced, restored or recovered meanwhile.");
+            _slot = default;
+        }
+
+        bool isReady = !_slot.IsEmpty || !_key.IsEmpty || route.Sessions.TryTake(out _slot);
+        return isReady ? ValueTask.CompletedTask : TakeSlotAsync(cancellationToken);
+    }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
         new ClientRequest

@@ -36,6 +36,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private volatile bool _isThroughGateway;
     private volatile bool _isNodeUnavailable;
     private volatile bool _isMisdirected;
+    private volatile bool _isToUnjoinedNode;
 
     /// <param name="time">The clock for deadlines.</param>
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
@@ -74,6 +75,15 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <summary>The <c>cluster_id</c> that the node of the opened stream has named; null for none.</summary>
     public string? ClusterId => _call!.Headers.GetValue(ClientProtocol.ClusterHeader);
+
+    /// <summary>The cluster that the node of the opened stream has named; null if its release names none.</summary>
+    public ClusterIdentity? Identity => ClusterIdentity.Parse(_call!.Headers.GetValue(ClientProtocol.IdentityHeader));
+
+    /// <summary>Whether the node had no cluster when the stream opened.</summary>
+    public bool IsToUnjoinedNode => _isToUnjoinedNode;
+
+    /// <summary><see cref="ClusterPin.Moves"/> when the stream was created.</summary>
+    public int Moves { get; init; }
 
     /// <summary>Queues a call. Returns false if the stream has ended.</summary>
     public bool TrySend(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
@@ -119,6 +129,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     {
         _call = opened;
         _isThroughGateway = opened.Headers.Get(ClientProtocol.GatewayHeader) is not null;
+        _isToUnjoinedNode = Identity is { IsNone: true };
         if (IsClosed)
             _call.Dispose();
         if (ClientProtocol.AcceptedBy(_call.Headers) is { } size)

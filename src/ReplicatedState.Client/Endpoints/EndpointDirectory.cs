@@ -3,7 +3,7 @@ namespace ReplicatedState.Client;
 /// <summary>All nodes that a client knows: the configured ones, and those that other nodes named as the leader or as members.</summary>
 internal sealed class EndpointDirectory : IAsyncDisposable
 {
-    private const int EndpointsMax = 64;
+    public const int EndpointsMax = 64;
     private readonly Lock _gate = new();
     private readonly IClientEndpointFactory _factory;
     private readonly Action<IRemoteEndpoint> _onSilence;
@@ -19,6 +19,9 @@ internal sealed class EndpointDirectory : IAsyncDisposable
         _endpoints = [.. addresses.Distinct(StringComparer.OrdinalIgnoreCase).Select(Create)];
         _configured = _endpoints.Length;
     }
+
+    /// <summary>Raised when the client moves to another cluster, before a call can reach it.</summary>
+    public event Action? Moving;
 
     /// <summary>The number of known nodes.</summary>
     public int Count => _endpoints.Length;
@@ -97,7 +100,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     {
         IClientEndpoint endpoint = _factory.Create(address);
         if (endpoint is IRemoteEndpoint remote)
-            (remote.OnSilence, remote.OnMembers) = (() => _onSilence(remote), Learn);
+            (remote.OnSilence, remote.OnMembers, remote.OnMove) = (() => _onSilence(remote), Learn, () => Moving?.Invoke());
         return endpoint;
     }
 

@@ -29,6 +29,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private readonly CircuitBreakerStateProvider _breakerState = new();
     private Action? _onSilence;
     private Action<string>? _onMembers;
+    private Action? _onMove;
     private readonly TimeSpan _connectionMaxAge;
     private readonly List<CallStream> _retired = [];
     private NodeDialler _dialler;
@@ -41,7 +42,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
     /// <summary>Creates an endpoint that connects on first use.</summary>
     public GrpcEndpoint(string address, ReplicatedStateClientOptions options, ILogger<GrpcEndpoint> logger)
-        : this(address, options, new ClusterPin(options.ClusterId), logger)
+        : this(address, options, new ClusterPin(options), logger)
     {
     }
 
@@ -49,6 +50,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     {
         Address = address;
         _cluster = cluster;
+        cluster.Add(address);
         _time = options.TimeProvider;
         _resultSizeMax = options.MaxMessageSize;
         _security = options.Security;
@@ -72,6 +74,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     Action<string>? IRemoteEndpoint.OnMembers
     {
         set => _onMembers = value;
+    }
+
+    /// <inheritdoc/>
+    Action? IRemoteEndpoint.OnMove
+    {
+        set => _onMove = value;
     }
 
     /// <inheritdoc/>
@@ -125,7 +133,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         {
             if (_disposed)
                 return null;
-            if (_stream is { IsClosed: false } && _time.GetTimestamp() < _renewAt && !NeedsAnotherNode(_stream))
+            if (_stream is { IsClosed: false } && !IsOutdated(_stream) && !NeedsAnotherNode(_stream))
                 return _stream;
             Retire(_stream);
 
@@ -138,6 +146,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), members => _onMembers?.Invoke(members))
                 {
                     Address = Address,
+                    Moves = _cluster.Moves,
                 };
                 _serving = Task.WhenAll(_serving, ServeAsync(_stream));
             }
@@ -145,6 +154,11 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             return _stream;
         }
     }
+
+    /// <summary>A node names its cluster only when a stream opens, so a stream to a node without one is soon opened again.</summary>
+    private bool IsOutdated(CallStream stream) => _time.GetTimestamp() >= _renewAt
+        || stream.Moves != _cluster.Moves
+        || (stream.IsToUnjoinedNode && _time.GetElapsedTime(_dialledAt) >= RedialInterval);
 
     private bool NeedsAnotherNode(CallStream stream) =>
         (stream.IsMisdirected || (stream.IsNodeUnavailable && (stream.IsThroughGateway || _connections.Choice is { HasSeveral: true })))
@@ -198,6 +212,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         catch (Exception e) when (e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException)
         {
             string reason = ConnectionFailure.Reason(e);
+            if (stream.Moves == _cluster.Moves)
+                _cluster.OnMissed(Address);
             stream.End(reason);
             LogNotOpened(_logger, Address, reason);
             return;
@@ -205,19 +221,26 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
         LogOpened(_logger, Address, stream.Transport);
         string end = await stream.ServeAsync().ConfigureAwait(false);
+        _cluster.OnEnded();
         LogEnded(_logger, Address, end);
     }
 
     private async ValueTask OpenAsync(CallStream stream, NodeDialler dialler, CancellationToken cancellation)
     {
         await stream.OpenAsync(dialler, _security, cancellation).ConfigureAwait(false);
-        string? mismatch = _cluster.Refusal(stream.ClusterId);
+        string? mismatch = _cluster.Refusal(stream, OnMove);
         bool isNews = Interlocked.Exchange(ref _lastMismatch, mismatch) != mismatch;
         if (mismatch is null)
             return;
-        if (isNews)
+        if (isNews && !stream.IsToUnjoinedNode && stream.Moves == _cluster.Moves)
             LogForeign(_logger, Address, mismatch);
         throw new RpcException(new Status(StatusCode.Unavailable, mismatch));
+    }
+
+    private void OnMove(ClusterIdentity former, ClusterIdentity next)
+    {
+        _onMove?.Invoke();
+        LogMoved(_logger, former, next, Address);
     }
 
     private ResiliencePipeline CreateOpening(ReplicatedStateClientOptions options)
@@ -257,4 +280,11 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         LogLevel.Warning,
         "The client sends no calls to {Address}: {Reason}. Check its Endpoints, unless the address has just been given to another node.")]
     private static partial void LogForeign(ILogger logger, string address, string reason);
+
+    [LoggerMessage(
+        85,
+        LogLevel.Warning,
+        "The client moves from the cluster {Former} to {Next} (GUID/epoch) at {Address}, which may lack earlier writes. "
+            + "If the cluster wasn't restored, recovered or formed again, check which node has that address.")]
+    private static partial void LogMoved(ILogger logger, ClusterIdentity former, ClusterIdentity next, string address);
 }

@@ -8,7 +8,7 @@ namespace ReplicatedState.Client.Grpc;
 public sealed class GrpcEndpointFactory(ReplicatedStateClientOptions options, ILoggerFactory? loggers = null) : IClientEndpointFactory
 {
     private readonly ILogger<GrpcEndpoint> _logger = (loggers ?? NullLoggerFactory.Instance).CreateLogger<GrpcEndpoint>();
-    private readonly ClusterPin _cluster = new(options.ClusterId);
+    private readonly ClusterPin _cluster = new(options);
 
     /// <inheritdoc/>
     public IClientEndpoint Create(string address) => new GrpcEndpoint(address, options, _cluster, _logger);

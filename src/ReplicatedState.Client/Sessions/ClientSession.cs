@@ -28,6 +28,9 @@ internal sealed class ClientSession(ulong id)
     /// </summary>
     public bool IsRetired { get; set; }
 
+    /// <summary>True if the session must not be sent again, even with a retry. May be read without the lock.</summary>
+    public bool IsAbandoned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>True if no call uses the session.</summary>
     public bool IsIdle => _acknowledgedUpTo == _last;
 

@@ -76,6 +76,17 @@ internal sealed class SessionPool(Func<Task<ulong>> open)
         }
     }
 
+    /// <summary>Forgets all sessions, because they belong to a cluster that the client has left.</summary>
+    public void Abandon()
+    {
+        lock (_gate)
+        {
+            foreach (ClientSession session in _sessions)
+                session.IsAbandoned = true;
+            _sessions.Clear();
+        }
+    }
+
     private Task Opening()
     {
         lock (_gate)

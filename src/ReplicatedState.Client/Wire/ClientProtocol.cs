@@ -29,6 +29,9 @@ internal static class ClientProtocol
     /// <summary>The header in which a node names its <c>cluster_id</c>.</summary>
     public const string ClusterHeader = "consensus-cluster-id";
 
+    /// <summary>The header in which a node names its <see cref="ClusterIdentity"/>.</summary>
+    public const string IdentityHeader = "consensus-cluster-identity";
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

@@ -12,4 +12,7 @@ public interface IRequestSink
     /// The addresses at which clients reach the cluster's members, as far as the node knows: host:port, separated by commas. Any thread.
     /// </summary>
     string MemberAddresses => "";
+
+    /// <summary>The node's identity, by which clients recognize their cluster; null if it has none. Any thread.</summary>
+    internal Storage.NodeIdentity? Identity => null;
 }

@@ -26,6 +26,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             headers.Add(ClientProtocol.GatewayHeader, "1");
         if (transport.Settings.ClusterId is { } cluster)
             headers.Add(ClientProtocol.ClusterHeader, cluster);
+        if (node.Identity is { } own)
+            headers.Add(ClientProtocol.IdentityHeader, new ClusterIdentity(own.ClusterGuid ?? default, own.Epoch).ToString());
 
         // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
         // were lost.

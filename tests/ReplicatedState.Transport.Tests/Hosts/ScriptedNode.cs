@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Transport.Tests.Hosts;
 
@@ -11,6 +12,10 @@ internal sealed class ScriptedNode(Action<ScriptedNode, NodeRequest> script) : I
 
     /// <summary>Requests that the script keeps to reply later.</summary>
     public ConcurrentQueue<NodeRequest> Kept { get; } = new();
+
+    public NodeIdentity? Identity { get; set; }
+
+    NodeIdentity? IRequestSink.Identity => Identity;
 
     public void Submit(NodeRequest request)
     {
