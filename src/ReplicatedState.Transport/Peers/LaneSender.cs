@@ -22,6 +22,7 @@ internal sealed partial class LaneSender : IDisposable
 
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
+    private readonly LaneWriter _writer;
     private readonly Lane _lane;
     private readonly string _address;
     private readonly NodeDialler _node;
@@ -47,6 +48,7 @@ internal sealed partial class LaneSender : IDisposable
         _time = options.Connections.Time;
         _logger = logger;
         _queue = new LaneQueue(options);
+        _writer = new LaneWriter(lane, _queue, options);
         _dialling = Redial.Pipeline(options, _time, OnDialFailed);
     }
 
@@ -212,7 +214,7 @@ internal sealed partial class LaneSender : IDisposable
         using var serving = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
         _queue.Resume();
         Task<IDialledStream?> renewal = RenewAsync(stream, serving.Token);
-        Task<string?> writing = WriteAsync(stream, _frameSizeMax, serving.Token);
+        Task<string?> writing = _writer.RunAsync(stream, _frameSizeMax, serving.Token);
         string? failure = null;
         try
         {
@@ -278,51 +280,6 @@ internal sealed partial class LaneSender : IDisposable
         catch (Exception)
         {
             return null; // a lane that goes down is dialled again, which reports the cause
-        }
-    }
-
-    /// <summary>Writes until the queue is closed or paused, or the stream fails. Returns the reason of the failure, or null.</summary>
-    private async Task<string?> WriteAsync(IDialledStream writer, int? peersFrameSizeMax, CancellationToken serving)
-    {
-        var message = new FramesMessage();
-
-        // The control lane isn't compressed, because elections and leases wait for its messages.
-        using FrameDeflater? deflater = _options.CompressionLevel is { } level && _lane != Lane.Control ? new FrameDeflater(level) : null;
-        try
-        {
-            while (_queue.TryFill(message, out bool isOver) || !isOver)
-            {
-                if (message.Size == 0)
-                {
-                    await _queue.WaitAsync().ConfigureAwait(false);
-                }
-                else if (peersFrameSizeMax is { } frameSizeMax && message.IsLargerThan(frameSizeMax))
-                {
-                    while (message.MoveToNextPart(frameSizeMax))
-                        await writer.WriteAsync(message, CancellationToken.None).ConfigureAwait(false);
-                }
-                else
-                {
-                    // This loop continues on the thread that queued the frame. A shard sends no heartbeats while it compresses.
-                    if (deflater is not null && message.Size > FrameDeflater.InlineSizeMax)
-                        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-                    if (deflater is not null)
-                        message.Deflate(deflater);
-                    await writer.WriteAsync(message, CancellationToken.None).ConfigureAwait(false);
-                }
-
-                message.Clear();
-            }
-
-            if (!serving.IsCancellationRequested)
-                await writer.CompleteAsync().ConfigureAwait(false);
-            return null;
-        }
-        catch (Exception e) when (ConnectionFailure.IsOne(e))
-        {
-            // A write can notice the end of a connection before gRPC does, and then throws an HTTP exception.
-            message.Clear();
-            return ConnectionFailure.Reason(e);
         }
     }
 
