@@ -11,10 +11,15 @@ public class MachineBenchmarks
     private readonly StateMachineDefinition _definition = StateMachineDefinition.Of<KeyValues>();
     private readonly IStateMachine _machine = new KeyValues();
     private readonly ArrayBufferWriter<byte> _command = new(1024);
+    private readonly ArrayBufferWriter<byte> _query = new(1024);
     private readonly ArrayBufferWriter<byte> _reply = new(1024);
     private readonly byte[] _value = new byte[256];
 
-    public MachineBenchmarks() => Encode();
+    public MachineBenchmarks()
+    {
+        Encode();
+        Dispatch();
+    }
 
     [Benchmark]
     public void Encode()
@@ -36,5 +41,22 @@ public class MachineBenchmarks
         var writer = new MessagePackWriter(_reply);
         _machine.Apply(ref reader, null!, ref writer); // the command takes no context
         writer.Flush();
+    }
+
+    /// <summary>The least that a read in process costs: query and result are encoded and decoded, without client and node.</summary>
+    [Benchmark]
+    public byte[]? ReadWithoutNode()
+    {
+        _query.ResetWrittenCount();
+        var query = new MessagePackWriter(_query);
+        KeyValuesWire.GetQuery.Write(ref query, Key);
+        query.Flush();
+
+        _reply.ResetWrittenCount();
+        var reader = new MessagePackReader(_query.WrittenMemory);
+        var writer = new MessagePackWriter(_reply);
+        _machine.Query(ref reader, ref writer);
+        writer.Flush();
+        return new MessagePackReader(_reply.WrittenMemory).ReadBytes()?.ToArray();
     }
 }
