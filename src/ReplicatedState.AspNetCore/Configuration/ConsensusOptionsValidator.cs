@@ -97,7 +97,7 @@ internal static class ConsensusOptionsValidator
         if (options.Peers.Count % 2 == 0)
             report.Warn(
                 $"a cluster of {options.Peers.Count} tolerates the loss of {(options.Peers.Count - 1) / 2}, "
-                + $"like one of {options.Peers.Count - 1}: use an odd number of nodes");
+                + $"like one of {options.Peers.Count - 1}: use an odd number of nodes, not counting learners");
     }
 
     private static void ValidateRaft(RaftSection raft, ConfigurationReport report)

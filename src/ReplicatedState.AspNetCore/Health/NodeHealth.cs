@@ -65,6 +65,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return $"The machine of group '{group.Name}' halted: {halted}";
         if (group.Leader == RaftId.None)
             return $"Group '{group.Name}' has no leader that this node knows of.{DisconnectedMembers(status)}";
+        if (group is { IsLeaderSilent: true, Role: RaftRole.Leader })
+            return $"This node leads group '{group.Name}', but no majority has stored an entry of its term.{DisconnectedMembers(status)}";
         if (group.IsLeaderSilent)
             return $"This node has received nothing from '{group.LeaderName}', the leader of group '{group.Name}', "
                 + $"for {group.LeaderSilenceMs / 1000} s.";

@@ -63,6 +63,9 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(14, LogLevel.Warning, "Snapshot transfer of group {Group} with {Node}: {Sentence}")]
     public partial void TransferTrouble(GroupId group, RaftId node, string sentence);
 
+    [LoggerMessage(32, LogLevel.Information, "Snapshot transfer of group {Group} to {Node}: it has {Bytes} of {SizeBytes} bytes")]
+    public partial void TransferProgress(GroupId group, RaftId node, long bytes, long sizeBytes);
+
     [LoggerMessage(16, LogLevel.Information, "Node {Name} has stopped")]
     public partial void Stopped(string name);
 
@@ -123,7 +126,7 @@ internal sealed partial class NodeLog(ILogger logger)
         29,
         LogLevel.Warning,
         "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. Check "
-        + "the followers' disks, and whether large packets reach them (MTU)")]
+        + "the followers' disks and their free space, and whether large packets reach them (MTU)")]
     public partial void CommitStandsStill(GroupId group, string groupName, long waitedMs);
 
     [LoggerMessage(

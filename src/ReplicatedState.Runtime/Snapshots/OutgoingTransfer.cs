@@ -40,6 +40,9 @@ internal sealed class OutgoingTransfer(
     /// </summary>
     public long ProgressAtMs { get; set; }
 
+    /// <summary>When the progress was last logged. At first, when the transfer began.</summary>
+    public long LoggedAtMs { get; set; }
+
     /// <summary>When the file was last offered.</summary>
     public long OfferedAtMs { get; set; }
 

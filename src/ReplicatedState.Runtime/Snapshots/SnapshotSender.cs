@@ -20,6 +20,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     private const int WindowChunks = 8;
     private const int ReofferAfterMs = 1000;
     private const int GiveUpAfterMs = 30_000;
+    private const int LogEveryMs = 10_000;
     private const int PauseAfterRefusalMs = 5000;
     private readonly int _chunkBytes = Math.Min(node.Options.Transport.SnapshotChunkBytes, node.Options.Transport.MaxMessageSize / 2);
     private readonly TransferRate _rate = new(node.Options.Transport.SnapshotBytesPerSecond);
@@ -118,7 +119,8 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
 
         var transfer = new OutgoingTransfer(++_number, group.Term, request.Client, request.To, snapshot, files.OpenFile(snapshot))
         {
-            ProgressAtMs = nowMs
+            ProgressAtMs = nowMs,
+            LoggedAtMs = nowMs,
         };
         _transfers.Add(transfer);
         Offer(transfer, nowMs);
@@ -172,7 +174,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         }
     }
 
-    private static void OnProgress(OutgoingTransfer transfer, long bytes, long nowMs)
+    private void OnProgress(OutgoingTransfer transfer, long bytes, long nowMs)
     {
         if (bytes > transfer.Snapshot.SizeBytes)
             return;
@@ -188,7 +190,16 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             transfer.ProgressAtMs = nowMs;
             transfer.Acknowledged = bytes;
             transfer.Sent = Math.Max(transfer.Sent, bytes);
+            LogProgress(transfer, nowMs);
         }
+    }
+
+    private void LogProgress(OutgoingTransfer transfer, long nowMs)
+    {
+        if (nowMs - transfer.LoggedAtMs < LogEveryMs)
+            return;
+        transfer.LoggedAtMs = nowMs;
+        node.Log.TransferProgress(transfer.Client.Id, transfer.To, transfer.Acknowledged, transfer.Snapshot.SizeBytes);
     }
 
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)

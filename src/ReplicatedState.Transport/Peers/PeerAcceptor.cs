@@ -30,7 +30,10 @@ internal sealed partial class PeerAcceptor(NodeTransport transport, ILogger logg
         }
         catch (Exception e) when (e is WireFormatException or InvalidDataException)
         {
-            LogMalformed(logger, lane, stream.Peer, e.Message);
+            if (e is WireFormatException { IsUnwelcome: true })
+                LogUnwelcome(logger, lane, stream.Peer, e.Message);
+            else
+                LogMalformed(logger, lane, stream.Peer, e.Message);
             throw new RpcException(new Status(StatusCode.InvalidArgument, e.Message));
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
@@ -53,4 +56,7 @@ internal sealed partial class PeerAcceptor(NodeTransport transport, ILogger logg
 
     [LoggerMessage(66, LogLevel.Debug, "The {Lane} stream from {Peer} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, Lane lane, string peer, string reason);
+
+    [LoggerMessage(67, LogLevel.Information, "Closed the {Lane} stream from {Peer}: {Reason}")]
+    private static partial void LogUnwelcome(ILogger logger, Lane lane, string peer, string reason);
 }

@@ -228,6 +228,17 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void A_long_transfer_logs_its_progress_every_ten_seconds()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler, bytesPerSecond: 600);
+        straggler.Start();
+
+        cluster.RunFor(28_000);
+
+        Assert.Equal(2, cluster.Leader.Log.Count(": it has "));
+    }
+
+    [Fact]
     public void The_number_of_concurrent_transfers_is_limited_and_the_others_wait()
     {
         TestCluster cluster = new(5, raft: Raft);

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text.RegularExpressions;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -126,14 +127,16 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
         Assert.True(pair.Link.TrySend(Lane.Bulk, Frame.Of(big)));
     }
 
-    [Fact]
-    public async Task A_malformed_frame_closes_its_stream_with_a_message_and_the_lane_reconnects()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_refused_frame_closes_its_stream_with_a_message_and_the_lane_reconnects(bool isWellFormed)
     {
         await using PeerPair pair = await ConnectAsync();
         pair.Receiver.OnFrame = frame =>
         {
             if (frame.FirstSpan[0] == 66)
-                throw new WireFormatException("The checksum of the frame is wrong.");
+                throw new WireFormatException("The frame is refused.") { IsUnwelcome = isWellFormed };
         };
 
         pair.Link.TrySend(Lane.Bulk, Frame.Of([66]));
@@ -144,7 +147,8 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
         await Wait.UntilAsync(() => pair.Receiver.Frames(Lane.Bulk).Any(), "frames flow again");
         Assert.True(pair.Receiver.Streams.First(stream => stream.Lane == Lane.Bulk).IsClosed);
         Assert.DoesNotContain(Lane.Control, pair.Dialler.Disconnects);
-        Assert.Contains(pair.Host.Log.Lines, line => line.Text.Contains("The checksum of the frame is wrong.", StringComparison.Ordinal));
+        string cause = isWellFormed ? @"\d" : "violates the peer protocol";
+        Assert.Contains(pair.Host.Log.Lines, line => Regex.IsMatch(line.Text, $"^Closed the .*{cause}: The frame is refused"));
     }
 
     [Fact]

@@ -31,7 +31,7 @@ internal sealed class CatchingUp(long settleMs)
     /// <summary>How long committed entries have been waiting to be applied here; 0 if there are none.</summary>
     public long BehindMs { get; private set; }
 
-    /// <summary>How long the leader has been silent; 0 on the leader itself.</summary>
+    /// <summary>How long the leader has been silent; 0 on a leader that has committed an entry of its term.</summary>
     public long SilenceMs { get; private set; }
 
     /// <summary>Whether entries are applied within a time. The last goal counts too, because the age of a new one starts at 0.</summary>
