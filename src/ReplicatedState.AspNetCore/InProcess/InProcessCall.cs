@@ -12,14 +12,18 @@ internal sealed class InProcessCall : NodeRequest
 {
     private const int PooledMax = 4096;
     private const int OwnBytes = 512;
-    private readonly Lock _gate = new();
+    private static readonly object Answered = new();
+    private static readonly object Cancelled = new();
     private readonly PayloadSlab _own = new(new byte[OwnBytes]);
-    private PendingReply? _pending;
-    private EndpointReply? _earlyReply;
-    private bool _isAwaited;
-    private volatile bool _isCancelled;
+    private EndpointReply _reply;
 
-    internal override bool IsAbandoned => _isCancelled;
+    /// <summary>
+    /// Null until the caller waits, then its <see cref="PendingReply"/>. Whoever replaces that with <see cref="Answered"/> or
+    /// <see cref="Cancelled"/> settles it.
+    /// </summary>
+    private object? _waiter;
+
+    internal override bool IsAbandoned => Volatile.Read(ref _waiter) == Cancelled;
 
     /// <summary>Sends an attempt. If the node answers at once, as for a local query, the caller continues on its own thread.</summary>
     public static ValueTask<EndpointReply> SendAsync(in ClientRequest request, IRequestSink node, IClock clock, CancellationToken token)
@@ -33,51 +37,34 @@ internal sealed class InProcessCall : NodeRequest
     /// <inheritdoc/>
     public override void Complete(in NodeReply reply)
     {
-        lock (_gate)
-        {
-            if (!_isAwaited)
-            {
-                _earlyReply = Copy(reply);
-                return;
-            }
-
-            _pending?.Settle(Copy(reply));
-            Recycle();
-        }
+        _reply = Copy(reply);
+        object? waiter = Interlocked.Exchange(ref _waiter, Answered);
+        if (waiter is PendingReply pending)
+            pending.Settle(TakeReply());
+        else if (waiter == Cancelled)
+            TakeReply().Body.Dispose();
     }
 
     private ValueTask<EndpointReply> AwaitReplyAsync(CancellationToken token)
     {
-        lock (_gate)
-        {
-            if (_earlyReply is { } early)
-            {
-                Recycle();
-                return new ValueTask<EndpointReply>(early);
-            }
-
-            PendingReply pending = _pending = PendingReply.Rent();
-            _isAwaited = true;
-            pending.Owner = this;
-            pending.Watch(OnCancelled, token);
-            return pending.Task;
-        }
+        if (Volatile.Read(ref _waiter) == Answered)
+            return new ValueTask<EndpointReply>(TakeReply());
+        PendingReply pending = PendingReply.Rent();
+        pending.Owner = this;
+        pending.Watch(OnCancelled, token);
+        if (Interlocked.CompareExchange(ref _waiter, pending, null) == Answered)
+            pending.Settle(TakeReply());
+        else if (token.IsCancellationRequested)
+            OnCancelled(pending, token); // the callback may have come too early to find the waiter
+        return pending.Task;
     }
 
     /// <summary>The node still has the call, so only its reply returns the object to the pool.</summary>
     private static void OnCancelled(object? state, CancellationToken token)
     {
         var pending = (PendingReply)state!;
-        var call = (InProcessCall)pending.Owner!;
-        lock (call._gate)
-        {
-            if (call._pending != pending)
-                return;
-            call._pending = null;
-            call._isCancelled = true;
-        }
-
-        pending.SettleCancelled(token);
+        if (Interlocked.CompareExchange(ref ((InProcessCall)pending.Owner!)._waiter, Cancelled, pending) == pending)
+            pending.SettleCancelled(token);
     }
 
     private void Fill(in ClientRequest request, IClock clock)
@@ -105,13 +92,13 @@ internal sealed class InProcessCall : NodeRequest
         Payload = new Payload(slab, 0, request.Payload.Length);
     }
 
-    private void Recycle()
+    /// <summary>Returns the reply, and this object to the pool.</summary>
+    private EndpointReply TakeReply()
     {
-        _pending = null;
-        _earlyReply = null;
-        _isAwaited = false;
-        _isCancelled = false;
+        EndpointReply reply = _reply;
+        (_reply, _waiter) = (default, null);
         ObjectPool<InProcessCall>.Return(this, PooledMax);
+        return reply;
     }
 
     private static EndpointReply Copy(in NodeReply reply) => new()

@@ -7,6 +7,7 @@ namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 
 public sealed class InProcessCallTests : IRequestSink
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private readonly SystemClock _clock = new();
     private readonly List<NodeRequest> _kept = [];
 
@@ -48,6 +49,42 @@ public sealed class InProcessCallTests : IRequestSink
         Assert.Equal(reused, (await second).Body.Bytes.ToArray());
     }
 
+    [Fact]
+    public async Task A_call_that_is_cancelled_before_it_waits_ends_without_the_nodes_reply()
+    {
+        Task<EndpointReply> reply =
+            InProcessCall.SendAsync(new ClientRequest { Kind = ClientCallKind.Command }, this, _clock, new(canceled: true)).AsTask();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => reply.WaitAsync(Patience));
+        Assert.True(Assert.Single(_kept).IsAbandoned);
+    }
+
+    [Fact]
+    public async Task Each_call_ends_with_its_own_reply_or_its_cancellation_however_they_race()
+    {
+        var node = new PoolNode();
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(caller => Task.Run(async () =>
+        {
+            for (int call = 0; call < 5000; call++)
+            {
+                byte[] payload = [(byte)caller, (byte)call, (byte)(call >> 8)];
+                var cancel = new CancellationTokenSource();
+                if (call % 2 == 0)
+                    ThreadPool.QueueUserWorkItem(_ => cancel.Cancel());
+                try
+                {
+                    var command = new ClientRequest { Kind = ClientCallKind.Command, Payload = payload };
+                    using ReplyBuffer body = (await InProcessCall.SendAsync(command, node, _clock, cancel.Token)).Body;
+                    Assert.Equal(payload, body.Bytes.ToArray());
+                }
+                catch (OperationCanceledException cancelled)
+                {
+                    Assert.Equal(cancel.Token, cancelled.CancellationToken);
+                }
+            }
+        }))).WaitAsync(Patience);
+    }
+
     void IRequestSink.Submit(NodeRequest request)
     {
         if (request.Kind == RequestKind.Query)
@@ -57,4 +94,9 @@ public sealed class InProcessCallTests : IRequestSink
     }
 
     private static void Echo(NodeRequest request) => request.Complete(new NodeReply { Body = request.Payload.Span });
+
+    private sealed class PoolNode : IRequestSink
+    {
+        public void Submit(NodeRequest request) => ThreadPool.QueueUserWorkItem(Echo, request, preferLocal: false);
+    }
 }
