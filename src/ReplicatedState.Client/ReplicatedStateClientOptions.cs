@@ -96,17 +96,8 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>The share of this process's own traces in which calls get a span; null for no spans. A node's own client sets it.</summary>
     internal Func<double?> TraceSampleRate { get; set; } = static () => 1;
 
-    /// <summary>In a node's own client, whose first endpoint is that node: whether it leads a machine.</summary>
-    internal Func<string?, bool> OwnNodeLeads { get; set; } = static _ => false;
-
-    /// <summary>In a node's own client: whether that node has a leader, and a state of a machine to answer from.</summary>
-    internal Func<string?, bool> OwnNodeServes { get; set; } = static _ => false;
-
-    /// <summary>In a node's own client: the members' addresses, which other clients get with their replies.</summary>
-    internal Func<string>? OwnNodeMembers { get; set; }
-
-    /// <summary>In a node's own client: that node's cluster, which the client never leaves.</summary>
-    internal Func<Wire.ClusterIdentity>? OwnNodeCluster { get; set; }
+    /// <summary>Null except in a node's own client.</summary>
+    internal IOwnNode? OwnNode { get; set; }
 
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;

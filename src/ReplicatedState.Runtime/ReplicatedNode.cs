@@ -331,8 +331,23 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
 
     /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
-    internal bool Serves(string? machine) => _parts is { Supervisor.IsRemoved: false } parts
-        && parts.Groups.Find(machine)?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null };
+    internal bool Serves(string? machine) => Serving(machine) is not null;
+
+    /// <inheritdoc cref="Queries.TryAnswerOwn"/>
+    internal bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
+    {
+        if (Serving(machine) is { } replica && _state != NodeState.Stopping && !_parts!.Node.IsStopped)
+            return replica.Parts.Queries.TryAnswerOwn(query, out reply, out body);
+        reply = default;
+        body = default;
+        return false;
+    }
+
+    private GroupReplica? Serving(string? machine)
+    {
+        GroupReplica? replica = _parts is { Supervisor.IsRemoved: false } parts ? parts.Groups.Find(machine) : null;
+        return replica?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null } ? replica : null;
+    }
 
     /// <summary>Closes everything when all shards are done, on the last one's thread.</summary>
     private void OnClosed()

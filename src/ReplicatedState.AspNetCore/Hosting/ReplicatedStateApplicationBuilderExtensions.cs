@@ -214,10 +214,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
             configuration.Addresses.AdvertisedPeer, provider.GetRequiredService<IRequestSink>(), provider.GetRequiredService<IClock>());
         var others = new GrpcEndpointFactory(options, provider.GetService<ILoggerFactory>());
         ReplicatedNode node = provider.GetRequiredService<ReplicatedNode>();
-        options.OwnNodeLeads = node.Leads;
-        options.OwnNodeServes = node.Serves;
-        options.OwnNodeMembers = () => node.MemberAddresses;
-        options.OwnNodeCluster = () => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
+        options.OwnNode = new OwnNode(node);
         return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 

@@ -16,4 +16,8 @@ internal sealed record CallEnvironment(ReplicatedStateClientOptions Options, End
             throw new PayloadTooLargeException(
                 $"The encoded call has {size} bytes; the client sends at most {Options.MaxMessageSize} (MaxMessageSize).");
     }
+
+    /// <summary>Whether <see cref="Admit"/> wouldn't throw.</summary>
+    public bool Admits(RequestBuffer request, CancellationToken cancellationToken) =>
+        !cancellationToken.IsCancellationRequested && !Retries.IsClosed && request.Written.Length <= Options.MaxMessageSize;
 }

@@ -57,8 +57,32 @@ internal sealed class MachineChannel(
         }
     }
 
+    public ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
+    {
+        // A local query waits for nothing, and preparing for retries and replies would take longer than answering it.
+        if (consistency.Level != ConsistencyLevel.Local
+            || environment.Options.OwnNode is not { } node
+            || !environment.Admits(request, cancellationToken)
+            || !node.TryQuery(route.Machine, request.Written, out EndpointReply reply))
+            return SendQueryAsync(request, consistency, cancellationToken);
+        request.Dispose();
+        seen.Note(reply);
+        return reply.Status == ReplyStatus.Ok ? new(reply.Body) : ValueTask.FromException<ReplyBuffer>(Refusal.ToException(reply));
+    }
+
+    public IAsyncEnumerable<ReplyBuffer> QueryPagesAsync(
+        RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken) =>
+        PagedCall.ReadAsync(environment, route, seen, request, consistency, cancellationToken);
+
+    public async ValueTask<EventPage> ReadEventsAsync(EventRequest request, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, environment.Options.WatchesEnd);
+        return await ReadEventsUntilAsync(request, either.Token).ConfigureAwait(false);
+    }
+
     [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
-    public async ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
+    private async ValueTask<ReplyBuffer> SendQueryAsync(
+        RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
     {
         using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
         QueryCall? call = null;
@@ -85,16 +109,6 @@ internal sealed class MachineChannel(
                 route.Queries.Return(call!);
             request.Dispose();
         }
-    }
-
-    public IAsyncEnumerable<ReplyBuffer> QueryPagesAsync(
-        RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        PagedCall.ReadAsync(environment, route, seen, request, consistency, cancellationToken);
-
-    public async ValueTask<EventPage> ReadEventsAsync(EventRequest request, CancellationToken cancellationToken)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, environment.Options.WatchesEnd);
-        return await ReadEventsUntilAsync(request, either.Token).ConfigureAwait(false);
     }
 
     private async ValueTask<EventPage> ReadEventsUntilAsync(EventRequest request, CancellationToken cancellationToken)

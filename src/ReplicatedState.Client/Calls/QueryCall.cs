@@ -34,9 +34,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     protected override LeaderWait LeaderWait => route.LeaderWait;
 
-    private bool OwnNodeAnswersAlone => _consistency.Level == ConsistencyLevel.Local
-        ? Environment.Options.OwnNodeServes(route.Machine)
-        : Environment.Options.OwnNodeLeads(route.Machine);
+    private bool OwnNodeAnswersAlone => Environment.Options.OwnNode is { } node
+        && (_consistency.Level == ConsistencyLevel.Local ? node.Serves(route.Machine) : node.Leads(route.Machine));
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>

@@ -157,8 +157,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
         _lastRefusal = reply.Status == ReplyStatus.OutcomeUnknown ? _lastRefusal : Refusal.ToException(reply);
         if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
             return AttemptOutcome.Failed(End(_lastRefusal!));
-        if (Environment.Options.OwnNodeMembers is { } members && Lifetime - Remaining >= OwnNodePatience)
-            Environment.Directory.Learn(members());
+        if (Environment.Options.OwnNode is { } own && Lifetime - Remaining >= OwnNodePatience)
+            Environment.Directory.Learn(own.Members);
         switch (reply.Status)
         {
             case ReplyStatus.NotLeader:

@@ -22,6 +22,9 @@ internal sealed class RetryLoop : IDisposable
         })
         .Build();
 
+    /// <summary>Whether the client was disposed.</summary>
+    public bool IsClosed => _isDisposed;
+
     /// <summary>Throws if the client was disposed.</summary>
     public void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_isDisposed, typeof(ReplicatedStateClient));
 

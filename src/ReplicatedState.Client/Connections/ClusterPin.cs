@@ -52,8 +52,8 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
         {
             if (stream.ClusterId is { } label && (_clusterId ??= label) != label)
                 return $"the node belongs to the cluster '{label}', and this client to '{_clusterId}' (cluster_id)";
-            if (options.OwnNodeCluster is { } own)
-                _identity = own();
+            if (options.OwnNode is { } own)
+                _identity = own.Cluster;
             if (stream.Identity is { } named && !Accepts(named))
             {
                 _missed.Add(stream.Address!);
@@ -75,11 +75,11 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 
     private bool Accepts(ClusterIdentity named)
     {
-        if (_identity.IsNone && options.OwnNodeCluster is null)
+        if (_identity.IsNone && options.OwnNode is null)
             _identity = named;
         return _identity.IsNone || _identity == named;
     }
 
-    private bool MayMoveTo(ClusterIdentity named) => options.OwnNodeCluster is null
+    private bool MayMoveTo(ClusterIdentity named) => options.OwnNode is null
         && (named.Epoch > _identity.Epoch || _missed.Count >= Math.Min(_known.Count, EndpointDirectory.EndpointsMax));
 }

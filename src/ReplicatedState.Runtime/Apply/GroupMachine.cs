@@ -170,6 +170,23 @@ public sealed partial class GroupMachine
     /// <param name="message">For every status but Ok: a message for people.</param>
     public ReplyStatus Query(in ReadOnlySequence<byte> payload, IBufferWriter<byte> body, out string? code, out string? message)
     {
+        var reader = new MessagePackReader(payload);
+        ReplyStatus status = Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
+        try
+        {
+            body.Write(answer);
+            return status;
+        }
+        catch (Exception exception)
+        {
+            return StatusOf(exception, out code, out message);
+        }
+    }
+
+    /// <summary>The same without a copy of the result, which is valid until the next query.</summary>
+    internal ReplyStatus Query(scoped ref MessagePackReader query, out ReadOnlySpan<byte> answer, out string? code, out string? message)
+    {
+        answer = default;
         code = null;
         message = HaltReason;
         if (message is not null)
@@ -177,12 +194,11 @@ public sealed partial class GroupMachine
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         try
         {
-            var reader = new MessagePackReader(payload);
-            RefuseLaterQuery(reader);
+            RefuseLaterQuery(query);
             var writer = new MessagePackWriter(Emptied(ref _answer));
-            Machine.Query(ref reader, ref writer);
+            Machine.Query(ref query, ref writer);
             writer.Flush();
-            body.Write(_answer.WrittenSpan);
+            answer = _answer.WrittenSpan;
             return ReplyStatus.Ok;
         }
         catch (Exception exception)
@@ -194,8 +210,8 @@ public sealed partial class GroupMachine
     /// <summary>Answers a query with a paged result from the current state.</summary>
     /// <param name="payload">The query, a flat array <c>[id, argument…]</c>.</param>
     /// <param name="pages">Receives the items, which are valid only if the status is <see cref="ReplyStatus.Ok"/>.</param>
-    /// <param name="code">As in <see cref="Query"/>.</param>
-    /// <param name="message">As in <see cref="Query"/>.</param>
+    /// <param name="code">As for a query without pages.</param>
+    /// <param name="message">As for a query without pages.</param>
     public ReplyStatus QueryPages(in ReadOnlySequence<byte> payload, PageWriter pages, out string? code, out string? message)
     {
         code = null;
@@ -222,11 +238,12 @@ public sealed partial class GroupMachine
     }
 
     /// <summary>Refuses a query of a version that isn't in effect: it would read state that doesn't exist yet.</summary>
-    private void RefuseLaterQuery(MessagePackReader copy)
+    private void RefuseLaterQuery(in MessagePackReader query)
     {
-        if (_laterQueries.Count > 0
-            && _laterQueries.TryGetValue(CallFormat.ReadHeader(ref copy, out _), out int since)
-            && since > MachineVersion)
+        if (_laterQueries.Count == 0)
+            return;
+        MessagePackReader copy = query;
+        if (_laterQueries.TryGetValue(CallFormat.ReadHeader(ref copy, out _), out int since) && since > MachineVersion)
             throw new UnknownCommandException(
                 $"The query came with version {since} of the machine '{_definition.Manifest.Name}', "
                 + $"and version {MachineVersion} is in effect: an operator activates it once every node has a binary that knows it.");

@@ -16,7 +16,7 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
     /// <summary>Starts the span of a call that has arrived, if the call is traced.</summary>
     public void Begin(NodeRequest request)
     {
-        if (node.Options.Telemetry.TraceSampleRate is not { } rate || !IsOperation(request) || !Tracing.Source.HasListeners())
+        if (node.Options.Telemetry.TraceSampleRate is not { } rate || !IsOperation(request.Kind) || !Tracing.Source.HasListeners())
             return;
         bool isSampled = ActivityContext.TryParse(request.TraceParent, null, isRemote: true, out ActivityContext parent)
             ? parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
@@ -25,16 +25,19 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
             request.Span = Start(request.Kind == RequestKind.Command ? "propose" : "query", ActivityKind.Server, parent, default);
     }
 
+    /// <summary>Records the metrics of a call that has ended.</summary>
+    public void Measure(RequestKind kind, ReplyStatus status, long tookUs)
+    {
+        if (status != ReplyStatus.Ok)
+            metrics.CountError(group, status);
+        if (metrics.Operation.IsEnabled && IsOperation(kind) && status != ReplyStatus.NotLeader)
+            metrics.Operation.Record(tookUs, NodeMetrics.Group(group), new("kind", kind == RequestKind.Command ? "command" : "query"));
+    }
+
     /// <summary>A call has ended.</summary>
     public void End(NodeRequest request, in NodeReply reply, long nowUs)
     {
-        if (reply.Status != ReplyStatus.Ok)
-            metrics.CountError(group, reply.Status);
-        if (IsOperation(request) && reply.Status != ReplyStatus.NotLeader)
-            metrics.Operation.Record(
-                nowUs - request.ArrivedUs,
-                NodeMetrics.Group(group),
-                new("kind", request.Kind == RequestKind.Command ? "command" : "query"));
+        Measure(request.Kind, reply.Status, nowUs - request.ArrivedUs);
         if (request.Span is not { } span)
             return;
         if (request.CommittedUs is { } committedUs && reply.Index > 0)
@@ -56,7 +59,7 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
             Stop(stage.SetTag("replicatedstate.peer", peer).SetEndTime(call.StartTimeUtc.AddMicroseconds(toUs)));
     }
 
-    private static bool IsOperation(NodeRequest request) => request.Kind is RequestKind.Command or RequestKind.Query;
+    private static bool IsOperation(RequestKind kind) => kind is RequestKind.Command or RequestKind.Query;
 
     private Activity? Start(string name, ActivityKind kind, ActivityContext parent, DateTimeOffset at)
     {

@@ -18,6 +18,8 @@ internal sealed class ShopNode : IAsyncDisposable
 
     public int PeerPort { get; } = Ports.Take();
 
+    public IServiceProvider Services => _app!.Services;
+
     public static Task<ShopNode> StartAsync() =>
         StartAsync(static builder => builder.AddStateMachine<Shop>(), static app => app.MapReplicatedStateCalls());
 

@@ -69,13 +69,13 @@ public sealed class LeaderTests
     [Fact]
     public async Task Local_queries_of_a_nodes_own_client_return_to_that_node_when_it_serves_again()
     {
-        bool serves = false;
-        var cluster = new ScriptedCluster(sent => serves || sent.Address != "a:1" ? Reply.Ok() : Reply.NotSent());
-        await using var client = new TestClient(cluster, options => options.OwnNodeServes = _ => serves);
+        var own = new ScriptedOwnNode();
+        var cluster = new ScriptedCluster(sent => own.IsServing || sent.Address != "a:1" ? Reply.Ok() : Reply.NotSent());
+        await using var client = new TestClient(cluster, options => options.OwnNode = own);
 
         await client.QueryAsync("q", ReadConsistency.Local);
         await client.QueryAsync("q", ReadConsistency.Local);
-        serves = true;
+        own.IsServing = true;
         await client.QueryAsync("q", ReadConsistency.Local);
 
         Assert.Equal(["a:1", "b:1", "b:1", "a:1"], cluster.Log.Select(sent => sent.Address));
@@ -85,7 +85,7 @@ public sealed class LeaderTests
     public async Task A_nodes_own_client_asks_the_other_members_when_that_node_stays_without_a_leader()
     {
         var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
-        await using var client = new TestClient(cluster, options => options.OwnNodeMembers = () => "a:1,b:1", "a:1");
+        await using var client = new TestClient(cluster, options => options.OwnNode = new ScriptedOwnNode { Members = "a:1,b:1" }, "a:1");
 
         Task<string> query = client.QueryAsync("q");
         await client.AdvanceUntilEndAsync(query);

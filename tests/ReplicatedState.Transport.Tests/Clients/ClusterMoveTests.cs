@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Tests.Scripted;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Storage;
@@ -106,8 +107,9 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     {
         ScriptedNode foreign = Node(Other, epoch: 1);
         NodeHost host = await StartAsync(foreign);
-        await using var client = new ReplicatedStateClient(
-            new() { Endpoints = { host.Address }, OwnNodeCluster = static () => new(Own, 0), Resilience = { MaxRetries = 2 } });
+        var own = new ScriptedOwnNode { Cluster = new(Own, 0) };
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { host.Address }, OwnNode = own, Resilience = { MaxRetries = 2 } });
 
         ClusterUnreachableException refusal = await Assert.ThrowsAsync<ClusterUnreachableException>(() => CommandAsync(client));
 

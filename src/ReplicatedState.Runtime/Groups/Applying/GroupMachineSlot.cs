@@ -1,4 +1,5 @@
 using System.Buffers;
+using MessagePack;
 using ReplicatedState.Consensus;
 using ReplicatedState.Events;
 using ReplicatedState.Pages;
@@ -193,12 +194,31 @@ internal sealed class GroupMachineSlot
         return RefuseUnfilled(out code, out message, out applied);
     }
 
+    /// <summary>The same with the result in pooled memory.</summary>
+    public ReplyStatus Query(ReadOnlyMemory<byte> query, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
+    {
+        body = default;
+        if (Readable is not { } current)
+            return RefuseUnfilled(out code, out message, out applied);
+        lock (current.Gate)
+        {
+            if (Objection is { } objection)
+                return Refuse(objection, out code, out message, out applied);
+            applied = current.Machine.AppliedIndex;
+            var reader = new MessagePackReader(query);
+            ReplyStatus status = current.Machine.Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
+            if (status == ReplyStatus.Ok)
+                body = ReplyBuffer.Copy(answer);
+            return status;
+        }
+    }
+
     /// <summary>Answers a query with a paged result from the current state. Any thread.</summary>
     /// <param name="query">The query.</param>
     /// <param name="pages">Receives the items.</param>
-    /// <param name="code">As in <see cref="Query"/>.</param>
-    /// <param name="message">As in <see cref="Query"/>.</param>
-    /// <param name="applied">As in <see cref="Query"/>.</param>
+    /// <param name="code">As for a query without pages.</param>
+    /// <param name="message">As for a query without pages.</param>
+    /// <param name="applied">As for a query without pages.</param>
     /// <param name="distrusts">The value for <see cref="FlawSince"/>, to check the result for as long as it is used.</param>
     public ReplyStatus QueryPages(
         in ReadOnlySequence<byte> query, PageWriter pages, out string? code, out string? message, out ulong applied, out int distrusts)

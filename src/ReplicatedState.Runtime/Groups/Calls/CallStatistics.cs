@@ -24,15 +24,23 @@ internal sealed class CallStatistics
     /// <summary>The summed durations of all counted calls, in microseconds.</summary>
     public long DurationUs => Interlocked.Read(ref _latencyUs);
 
+    /// <summary>The number of counted calls. Any thread.</summary>
+    public long Total => Interlocked.Read(ref _total);
+
     /// <summary>Counts a call that has ended.</summary>
     public void Count(NodeRequest request, ReplyStatus status, long nowUs)
     {
         // A command whose session can't be opened is never sent, so that failure stands for it.
         bool isFailedSession = request.Kind == RequestKind.OpenSession && IsFailure(status);
-        if (!(request.Kind is RequestKind.Command or RequestKind.Query || isFailedSession) || status == ReplyStatus.NotLeader)
-            return;
+        if ((request.Kind is RequestKind.Command or RequestKind.Query || isFailedSession) && status != ReplyStatus.NotLeader)
+            Count(status, nowUs - request.ArrivedUs);
+    }
+
+    /// <summary>Counts a command or query that has ended. Any thread.</summary>
+    public void Count(ReplyStatus status, long tookUs)
+    {
         Interlocked.Increment(ref _total);
-        Interlocked.Add(ref _latencyUs, nowUs - request.ArrivedUs);
+        Interlocked.Add(ref _latencyUs, tookUs);
         if (IsFailure(status))
             Interlocked.Increment(ref _failed);
     }
@@ -42,7 +50,7 @@ internal sealed class CallStatistics
     {
         // The failures are read first, so that they are never more than all calls.
         long failed = Interlocked.Read(ref _failed);
-        var now = new Sample(nowMs, Interlocked.Read(ref _total), failed, Interlocked.Read(ref _latencyUs));
+        var now = new Sample(nowMs, Total, failed, Interlocked.Read(ref _latencyUs));
         while (_count > 1 && nowMs - At(1).AtMs >= WindowMs)
         {
             _oldest = (_oldest + 1) % _samples.Length;

@@ -75,6 +75,13 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
 
     public void OutcomeUnknown(NodeRequest request, string message) => Refuse(request, ReplyStatus.OutcomeUnknown, message);
 
+    /// <summary>Counts a query that was answered without a request.</summary>
+    public void CountQuery(ReplyStatus status, long tookUs)
+    {
+        Statistics.Count(status, tookUs);
+        telemetry.Measure(RequestKind.Query, status, tookUs);
+    }
+
     private void Count(NodeRequest request, in NodeReply reply)
     {
         long nowUs = node.Clock.MonotonicUs;

@@ -53,6 +53,41 @@ internal sealed class Queries(
         return true;
     }
 
+    /// <summary>
+    /// Answers a local query of this process without a <see cref="NodeRequest"/>. False if it has to be submitted: to be traced, or because
+    /// the machine refuses to run it. Any thread.
+    /// </summary>
+    /// <param name="query">The encoded query.</param>
+    /// <param name="reply">The reply without its body.</param>
+    /// <param name="body">The result, which the caller disposes.</param>
+    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
+    {
+        reply = default;
+        body = default;
+        if (Tracing.Source.HasListeners() && node.Options.Telemetry.TraceSampleRate is not null)
+            return false;
+        long beganUs = node.Clock.MonotonicUs;
+
+        // The query's culture is an async-local, and no async method lies between here and the caller.
+        ExecutionContext? context = ExecutionContext.Capture();
+        ReplyStatus status = machine.Query(query, out body, out string? code, out string? message, out ulong applied);
+        if (context is not null)
+            ExecutionContext.Restore(context);
+        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
+            return false;
+        completions.CountQuery(status, node.Clock.MonotonicUs - beganUs);
+        reply = new NodeReply
+        {
+            Status = status,
+            Code = code,
+            Message = message,
+            Index = applied,
+            Group = group.Id.Value,
+            Epoch = node.Identity.Epoch,
+        };
+        return true;
+    }
+
     /// <summary>Takes an admitted query for which the current state may be too old.</summary>
     public void Take(NodeRequest query)
     {

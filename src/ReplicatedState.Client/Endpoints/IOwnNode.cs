@@ -1,0 +1,22 @@
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client;
+
+/// <summary>The node in whose process a client runs. It is the client's first endpoint. Any thread.</summary>
+internal interface IOwnNode
+{
+    /// <summary>The node's cluster, which the client never leaves.</summary>
+    ClusterIdentity Cluster { get; }
+
+    /// <summary>The members' addresses, which other clients get with their replies.</summary>
+    string Members { get; }
+
+    /// <summary>Whether the node leads a machine.</summary>
+    bool Leads(string? machine);
+
+    /// <summary>Whether the node has a leader, and a state of a machine to answer from.</summary>
+    bool Serves(string? machine);
+
+    /// <summary>Runs a query at <see cref="ReadConsistency.Local"/> on this thread. False if it has to be sent as a call.</summary>
+    bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply);
+}
