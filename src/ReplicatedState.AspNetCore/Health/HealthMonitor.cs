@@ -82,8 +82,15 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     {
         using var timer = new PeriodicTimer(Options.CheckInterval, TimeProvider.System);
         using IDisposable changes = ChangeToken.OnChange(live.NextChange, () => timer.Period = Options.CheckInterval);
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
-            Check();
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false))
+                Check();
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // A host that is disposed without being stopped would log this as a failure.
+        }
     }
 
     [LoggerMessage(130, LogLevel.Warning, "The node is unhealthy: {Reason}")]

@@ -16,12 +16,15 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
         if (security.Certificates is null)
             return;
         using var timer = new PeriodicTimer(Interval, time);
+
+        // A host that is disposed without being stopped would log a cancellation as a failure.
+        using CancellationTokenRegistration stop = stoppingToken.Register(timer.Dispose);
         do
         {
             foreach ((string key, string subject, DateTimeOffset at) in security.Expiries())
                 Check(key, subject, at - time.GetUtcNow());
         }
-        while (await timer.WaitForNextTickAsync(stoppingToken).ConfigureAwait(false));
+        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false));
     }
 
     private void Check(string key, string subject, TimeSpan left)

@@ -33,6 +33,31 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_host_that_is_disposed_without_being_stopped_fails_no_service_and_frees_its_directory()
+    {
+        for (int run = 1; run <= 3; run++)
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+            builder.AddReplicatedState(consensus =>
+            {
+                Configure(consensus);
+                consensus.Storage.Path = _directory;
+            }).AddStateMachine<Shop>();
+            Health.HealthMonitor monitor;
+            using (IHost host = builder.Build())
+            {
+                await host.StartAsync();
+                IShopClient shop = host.Services.GetRequiredService<IShopClient>();
+                await shop.ReceiveAsync("pen", 1);
+                Assert.Equal(run, await shop.StockAsync("pen"));
+                monitor = host.Services.GetRequiredService<Health.HealthMonitor>();
+            }
+
+            await monitor.ExecuteTask!;
+        }
+    }
+
+    [Fact]
     public async Task A_stopping_member_without_a_leader_refuses_the_calls_of_its_application()
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
