@@ -20,6 +20,9 @@ public struct EventPage(ReplyBuffer reply, uint group, uint epoch) : IDisposable
     /// <summary>How many forced recoveries the cluster had been through.</summary>
     public uint Epoch { get; } = epoch;
 
+    /// <summary>How often the client had moved to another cluster when it read the page.</summary>
+    internal int Moves { get; init; }
+
     /// <summary>Returns the memory to the pool.</summary>
     public void Dispose() => _reply.Dispose();
 }

@@ -11,6 +11,9 @@ public readonly record struct EventRequest(uint EventId, EventPosition From)
 {
     private const int PartsCount = 5;
 
+    /// <summary>The <see cref="EventPage.Moves"/> of the page that gave the position; null for the caller's position. Not sent.</summary>
+    internal int? Moves { get; init; }
+
     /// <summary>Writes the payload.</summary>
     public void Write(IBufferWriter<byte> into)
     {

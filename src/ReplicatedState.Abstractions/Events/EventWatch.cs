@@ -34,17 +34,17 @@ public static class EventWatch
         ArgumentNullException.ThrowIfNull(channel);
         ArgumentNullException.ThrowIfNull(decode);
         var events = new List<MachineEvent<TEvent>>();
-        bool hasBegun = false;
+        int? moves = null; // until the first page
         while (true)
         {
             try
             {
                 using EventPage page = await channel.ReadEventsAsync(
-                    new EventRequest(eventId, from), cancellationToken).ConfigureAwait(false);
+                    new EventRequest(eventId, from) { Moves = moves }, cancellationToken).ConfigureAwait(false);
                 from = Decode(page, from, name, decode, events);
-                hasBegun = true;
+                moves = page.Moves;
             }
-            catch (ConsensusException outage) when (hasBegun && (outage.IsRetryable || outage is NotLeaderException))
+            catch (ConsensusException outage) when (moves is not null && (outage.IsRetryable || outage is NotLeaderException))
             {
                 continue; // the channel's own retries are used up; events of the outage follow later
             }

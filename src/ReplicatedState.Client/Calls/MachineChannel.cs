@@ -117,12 +117,12 @@ internal sealed class MachineChannel(
         environment.Retries.ThrowIfClosed();
         using RequestBuffer payload = RequestBuffer.Rent();
         request.Write(payload);
-        var call = new WatchCall(environment, route, payload, request.From, seen);
+        var call = new WatchCall(environment, route, payload, request, seen);
         AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
         if (outcome.RetryAfter is not null)
             outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
         if (outcome.Error is not { } error)
-            return new EventPage(outcome.Reply.Body, outcome.Reply.Group, outcome.Reply.Epoch);
+            return new EventPage(outcome.Reply.Body, outcome.Reply.Group, outcome.Reply.Epoch) { Moves = call.Moves };
 
         // A watch that has started retries at once. Where retries are off or limited, the call has not waited yet, so wait here.
         if (request.From.Group != 0)

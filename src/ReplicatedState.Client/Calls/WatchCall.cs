@@ -8,26 +8,41 @@ internal sealed class WatchCall : RetriedCall
     private readonly MachineRoute _route;
     private readonly RequestBuffer _request;
     private readonly bool _isFromNow;
+    private readonly int? _movesOfPosition;
 
     /// <param name="environment">The objects that all calls of the client share.</param>
     /// <param name="route">The machine's preferred nodes.</param>
     /// <param name="request">The encoded request. The caller keeps ownership of the buffer.</param>
-    /// <param name="from">The position of the first event.</param>
+    /// <param name="wanted">The request before it was encoded.</param>
     /// <param name="seen">
     /// Records the state that the reply has seen, so that a later query of the session sees the effects behind the events.
     /// </param>
-    public WatchCall(CallEnvironment environment, MachineRoute route, RequestBuffer request, EventPosition from, SeenHistory seen)
+    public WatchCall(CallEnvironment environment, MachineRoute route, RequestBuffer request, EventRequest wanted, SeenHistory seen)
         : base(environment)
     {
         _route = route;
         _request = request;
-        _isFromNow = from.IsNow;
+        _isFromNow = wanted.From.IsNow;
+        _movesOfPosition = wanted.Moves;
         Seen = seen;
     }
 
     public override TimeSpan Lifetime => Environment.Options.CallTimeout;
 
+    /// <summary>How often the client had moved to another cluster at the last attempt.</summary>
+    public int Moves { get; private set; }
+
     protected override PreferredEndpoint Preferred => _isFromNow ? _route.Leader : _route.Watched;
+
+    /// <summary>Another cluster of the same epoch would accept the position, and skip its own events before it.</summary>
+    public override ValueTask PrepareAsync(CancellationToken cancellationToken)
+    {
+        Moves = Environment.Directory.Moves;
+        return _movesOfPosition is null || _movesOfPosition == Moves
+            ? ValueTask.CompletedTask
+            : throw new InvalidConsistencyException(
+                "The cluster was restored, recovered by force or replaced during the watch, so its position is void. Begin a new watch.");
+    }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
         new ClientRequest

@@ -4,17 +4,22 @@ namespace ReplicatedState.Client.Connections;
 
 /// <summary>Keeps a client with one cluster: a node's address may be given to a node of another. Safe for concurrent use.</summary>
 /// <remarks>
-/// Another <c>cluster_id</c> is always refused. With the same one, the client moves to a later epoch at once, as after a restore. It moves
-/// to any other cluster only if no known address leads to its own, as when the cluster was deleted and formed again.
+/// Another <c>cluster_id</c> is always refused. With the same one, the client moves when its own cluster seems gone for good, as after a
+/// restore, or when it was deleted and formed again. A mere outage must not move it, because nothing would bring it back.
 /// </remarks>
 internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 {
+    /// <summary>How long the members may be down while another cluster answers.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
     private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>The addresses that haven't led to the cluster since the last contact with it.</summary>
-    private readonly HashSet<string> _missed = new(StringComparer.OrdinalIgnoreCase);
+    /// <summary>The addresses that haven't led to the cluster since the last contact with it: when, and to which other one.</summary>
+    private readonly Dictionary<string, (long At, ClusterIdentity Found)> _missed = new(StringComparer.OrdinalIgnoreCase);
 
+    private string[] _members = [];
+    private long? _foundOtherAt;
     private string? _clusterId = options.ClusterId;
     private ClusterIdentity _identity;
     private volatile int _moves;
@@ -33,14 +38,21 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     public void OnMissed(string address)
     {
         lock (_gate)
-            _missed.Add(address);
+            _missed[address] = (options.TimeProvider.GetTimestamp(), _missed.GetValueOrDefault(address).Found);
+    }
+
+    /// <summary>Notes the addresses of the cluster's members, separated by commas.</summary>
+    public void OnMembers(string members)
+    {
+        lock (_gate)
+            _members = members.Split(',', StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>Notes that a stream to the cluster has ended. The other nodes may have come back while it was open.</summary>
     public void OnEnded()
     {
         lock (_gate)
-            _missed.Clear();
+            NoteContact();
     }
 
     /// <summary>Why an opened stream gets no calls; null if it may. A node of an earlier release names no cluster, and gets them.</summary>
@@ -56,20 +68,20 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                 _identity = own.Cluster;
             if (stream.Identity is { } named && !Accepts(named))
             {
-                _missed.Add(stream.Address!);
+                _missed[stream.Address!] = (options.TimeProvider.GetTimestamp(), named);
                 if (named.IsNone)
                     return "the node hasn't joined a cluster yet";
                 if (!MayMoveTo(named))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
                 onMove(_identity, named);
-                _identity = named;
+                (_identity, _members) = (named, []);
                 _moves++;
             }
 
-            _missed.Clear();
+            NoteContact();
 
             // The stream's queued commands may carry sessions of the former cluster.
-            return stream.Moves == _moves ? null : $"the client has moved to the cluster {_identity} (GUID/epoch)";
+            return stream.Moves == _moves ? null : $"the call wasn't sent, because the client has just moved to the cluster {_identity}";
         }
     }
 
@@ -80,6 +92,23 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
         return _identity.IsNone || _identity == named;
     }
 
-    private bool MayMoveTo(ClusterIdentity named) => options.OwnNode is null
-        && (named.Epoch > _identity.Epoch || _missed.Count >= Math.Min(_known.Count, EndpointDirectory.EndpointsMax));
+    private bool MayMoveTo(ClusterIdentity named)
+    {
+        if (options.OwnNode is not null)
+            return false;
+        int taken = _members.Count(member => _missed.GetValueOrDefault(member).Found == named);
+        if (named.Epoch > _identity.Epoch || taken > _members.Length / 2)
+            return true;
+
+        // Only attempts after the wait count, because the client may have been idle while the members came back.
+        long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
+        int missed = _missed.Values.Count(miss => _members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience);
+        return missed >= Math.Min(_known.Count, EndpointDirectory.EndpointsMax);
+    }
+
+    private void NoteContact()
+    {
+        _missed.Clear();
+        _foundOtherAt = null;
+    }
 }

@@ -11,6 +11,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private readonly int _configured;
     private volatile IClientEndpoint[] _endpoints;
     private string[] _members = [];
+    private int _moves;
 
     public EndpointDirectory(IEnumerable<string> addresses, IClientEndpointFactory factory, Action<IRemoteEndpoint> onSilence)
     {
@@ -22,6 +23,9 @@ internal sealed class EndpointDirectory : IAsyncDisposable
 
     /// <summary>Raised when the client moves to another cluster, before a call can reach it.</summary>
     public event Action? Moving;
+
+    /// <summary>How often the client has moved to another cluster.</summary>
+    public int Moves => Volatile.Read(ref _moves);
 
     /// <summary>The number of known nodes.</summary>
     public int Count => _endpoints.Length;
@@ -100,8 +104,14 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     {
         IClientEndpoint endpoint = _factory.Create(address);
         if (endpoint is IRemoteEndpoint remote)
-            (remote.OnSilence, remote.OnMembers, remote.OnMove) = (() => _onSilence(remote), Learn, () => Moving?.Invoke());
+            (remote.OnSilence, remote.OnMembers, remote.OnMove) = (() => _onSilence(remote), Learn, OnMove);
         return endpoint;
+    }
+
+    private void OnMove()
+    {
+        Interlocked.Increment(ref _moves);
+        Moving?.Invoke();
     }
 
     private IClientEndpoint? Known(string address)

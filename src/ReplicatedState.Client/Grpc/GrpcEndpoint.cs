@@ -143,7 +143,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 if (_stream is not null)
                     LeaveConnectionOf(_stream);
                 _dialledAt = _time.GetTimestamp();
-                _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), members => _onMembers?.Invoke(members))
+                _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), OnMembers)
                 {
                     Address = Address,
                     Moves = _cluster.Moves,
@@ -235,6 +235,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         if (isNews && !stream.IsToUnjoinedNode && stream.Moves == _cluster.Moves)
             LogForeign(_logger, Address, mismatch);
         throw new RpcException(new Status(StatusCode.Unavailable, mismatch));
+    }
+
+    private void OnMembers(string members)
+    {
+        _cluster.OnMembers(members);
+        _onMembers?.Invoke(members);
     }
 
     private void OnMove(ClusterIdentity former, ClusterIdentity next)

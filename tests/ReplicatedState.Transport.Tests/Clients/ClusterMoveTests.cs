@@ -14,6 +14,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     private static readonly Guid Own = Guid.NewGuid();
     private static readonly Guid Other = Guid.NewGuid();
     private readonly List<NodeHost> _running = [];
+    private int[] _ports = [];
 
     public sealed class OverGrpc() : ClusterMoveTests(isTcp: false);
 
@@ -38,7 +39,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         await CommandAsync(client);
 
         Assert.Empty(successor.Requests);
-        Assert.Equal(RequestKind.Command, Assert.Single(member.Requests).Kind);
+        Assert.Equal(RequestKind.Command, Assert.Single(CallsOf(member)).Kind);
     }
 
     [Theory]
@@ -61,8 +62,81 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
 
         Assert.Equal(
             [(RequestKind.OpenSession, 0), (RequestKind.Command, 9)],
-            successor.Requests.Select(static request => (request.Kind, (int)request.Session)));
+            CallsOf(successor).Select(static request => (request.Kind, (int)request.Session)));
         await second.LoggedAsync($"moves from the cluster {Own}/0 to {Other}/{epoch}");
+    }
+
+    [Fact]
+    public async Task A_client_waits_a_minute_for_its_members_before_it_moves_to_a_node_at_the_address_of_one()
+    {
+        var time = new SkippingTime();
+        ScriptedNode stray = Node(Other);
+        await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(time);
+        await StartAsync(stray, _ports[0]);
+
+        for (int call = 0; call < 3; call++)
+            await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+        Assert.Empty(stray.Requests);
+
+        time.Skipped = 60 * TimeProvider.System.TimestampFrequency;
+        await QueryAsync(client);
+        Assert.Single(CallsOf(stray));
+    }
+
+    [Fact]
+    public async Task A_client_that_was_idle_tries_its_members_again_before_it_moves()
+    {
+        var time = new SkippingTime();
+        ScriptedNode stray = Node(Other), member = Node(Own);
+        await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(time);
+        await StartAsync(stray, _ports[0]);
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+
+        await StartAsync(member, _ports[2]);
+        time.Skipped = 3600 * TimeProvider.System.TimestampFrequency;
+        await QueryAsync(client);
+
+        Assert.Empty(stray.Requests);
+        Assert.Single(CallsOf(member));
+    }
+
+    [Fact]
+    public async Task A_client_moves_at_once_to_a_cluster_at_the_addresses_of_most_members()
+    {
+        await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(TimeProvider.System);
+        await StartAsync(Node(Other), _ports[0]);
+        await StartAsync(Node(Other), _ports[1]);
+
+        await QueryAsync(client);
+    }
+
+    [Fact]
+    public async Task A_watch_ends_when_its_client_moves()
+    {
+        byte[] emptyPage = [0x92, 5, 0];
+        var former = new ScriptedNode((node, request) =>
+        {
+            if (node.Requests.Count == 1)
+                ScriptedNode.Answer(request, body: emptyPage);
+            else
+                node.Kept.Enqueue(request);
+        })
+        {
+            Identity = Node(Own).Identity,
+        };
+        ScriptedNode successor = Node(Other);
+        NodeHost host = await StartAsync(former);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address } });
+        Task watch = EventWatch
+            .WatchAsync(client.Machine(), 1, "Sold", static (ref reader) => reader.ReadInt32(), EventPosition.First)
+            .ToListAsync().AsTask();
+        await Wait.UntilAsync(() => !former.Kept.IsEmpty, "the watch waits for its second page");
+
+        await StopAsync(host);
+        await StartAsync(successor, host.Port);
+
+        await Assert.ThrowsAsync<InvalidConsistencyException>(() => watch.WaitAsync(Wait.Limit));
+        Assert.Empty(successor.Requests);
     }
 
     [Fact]
@@ -127,7 +201,10 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
 
     private static ScriptedNode Node(Guid? cluster, uint epoch = 0, ulong session = 3, bool keepsCommands = false) => new((node, request) =>
     {
-        if (keepsCommands && request.Kind == RequestKind.Command)
+        // A client whose node is slow asks the others for the leader, by closing a session that doesn't exist.
+        if (request.Kind == RequestKind.CloseSession)
+            ScriptedNode.Answer(request, ReplyStatus.NoLeader);
+        else if (keepsCommands && request.Kind == RequestKind.Command)
             node.Kept.Enqueue(request);
         else
             ScriptedNode.Answer(request, index: session);
@@ -136,8 +213,33 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         Identity = new NodeIdentity(cluster, epoch, new RaftId(1), "n1"),
     };
 
+    private static IEnumerable<ScriptedNode.Asked> CallsOf(ScriptedNode node) =>
+        node.Requests.Where(static request => request.Kind != RequestKind.CloseSession);
+
     private static async Task CommandAsync(ReplicatedStateClient client) =>
         (await client.Machine().CommandAsync(Call.Of([7]), default)).Dispose();
+
+    private static async Task QueryAsync(ReplicatedStateClient client) =>
+        (await client.Machine().QueryAsync(Call.Of([7]), default, default)).Dispose();
+
+    /// <summary>Returns a client that knows three members, all of which have stopped.</summary>
+    private async Task<ReplicatedStateClient> ConnectAndStopThreeAsync(TimeProvider time)
+    {
+        ScriptedNode first = Node(Own);
+        NodeHost[] hosts = [await StartAsync(first), await StartAsync(Node(Own)), await StartAsync(Node(Own))];
+        _ports = [.. hosts.Select(static host => host.Port)];
+        first.MemberAddresses = string.Join(',', hosts.Select(static host => host.Address));
+        var client = new ReplicatedStateClient(new()
+        {
+            Endpoints = { hosts[0].Address },
+            TimeProvider = time,
+            Resilience = { MaxRetries = 8, RetryDelay = TimeSpan.FromMilliseconds(1), EnableCircuitBreaker = false },
+        });
+        await QueryAsync(client);
+        foreach (NodeHost host in hosts)
+            await StopAsync(host);
+        return client;
+    }
 
     private async Task<NodeHost> StartAsync(ScriptedNode node, int port = 0)
     {

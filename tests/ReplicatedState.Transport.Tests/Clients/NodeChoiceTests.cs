@@ -21,7 +21,9 @@ public abstract class NodeChoiceTests(bool isTcp)
     [Fact]
     public async Task A_client_stays_with_its_cluster_when_a_node_of_another_takes_a_members_address()
     {
-        ScriptedNode foreign = ScriptedNode.Echo(), member = ScriptedNode.Echo();
+        // While the first node is slow, the client asks the member for the leader. The member must not claim to be it.
+        ScriptedNode foreign = ScriptedNode.Echo(), member = new(static (_, request) =>
+            ScriptedNode.Answer(request, request.Kind == RequestKind.Query ? ReplyStatus.Ok : ReplyStatus.NoLeader, body: [7]));
         NodeHost first = await StartAsync("prod", ScriptedNode.Echo());
         await using NodeHost second = await StartAsync("prod", member);
         using var loggers = new LoggerFactory([second.Log]);
@@ -34,7 +36,7 @@ public abstract class NodeChoiceTests(bool isTcp)
         await QueryAsync(client);
 
         Assert.Empty(foreign.Requests);
-        Assert.Single(member.Requests);
+        Assert.Single(member.Requests, static request => request.Kind == RequestKind.Query);
         await second.LoggedAsync($"sends no calls to {first.Address}: the node belongs to the cluster 'staging'");
     }
 

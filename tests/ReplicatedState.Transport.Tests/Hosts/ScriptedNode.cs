@@ -13,6 +13,8 @@ internal sealed class ScriptedNode(Action<ScriptedNode, NodeRequest> script) : I
     /// <summary>Requests that the script keeps to reply later.</summary>
     public ConcurrentQueue<NodeRequest> Kept { get; } = new();
 
+    public string MemberAddresses { get; set; } = "";
+
     public NodeIdentity? Identity { get; set; }
 
     NodeIdentity? IRequestSink.Identity => Identity;

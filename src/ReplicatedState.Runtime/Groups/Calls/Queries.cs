@@ -221,8 +221,8 @@ internal sealed class Queries(
         uint epoch = node.Identity.Epoch;
         return token.Epoch == epoch
             ? null
-            : $"The session token {token} is of epoch {token.Epoch}, and this node's is {epoch}: the cluster was recovered by force, "
-                + "and what the session has seen may be gone. Begin a new session.";
+            : $"The session token {token} is of epoch {token.Epoch}, and this node's is {epoch}: the cluster was restored or "
+                + "recovered by force, and what the session has seen may be gone. Begin a new session.";
     }
 
     /// <summary>

@@ -106,7 +106,7 @@ internal sealed class Watches(
         uint epoch = node.Identity.Epoch;
         return position.Epoch == epoch
             ? null
-            : $"The position {position} is of epoch {position.Epoch}, and this node's is {epoch}: the cluster was recovered by force, "
-                + "and events that were seen may be gone. Read the state anew, and watch from there.";
+            : $"The position {position} is of epoch {position.Epoch}, and this node's is {epoch}: the cluster was restored or "
+                + "recovered by force, and events that were seen may be gone. Read the state anew, and watch from there.";
     }
 }
