@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace ReplicatedState;
 
 /// <summary>The process's unused objects of one type. Each thread keeps a few, which it reuses without synchronization.</summary>
@@ -10,39 +12,45 @@ internal static class ObjectPool<T>
     /// <summary>So many objects move between a thread and the shared stack at once.</summary>
     private const int Batch = 8;
 
-    private static readonly Stack<T> Shared = new();
+    private static readonly List<Slot> Shared = [];
     private static readonly Lock Gate = new();
 
     [ThreadStatic]
-    private static Stack<T>? _own;
+    private static List<Slot>? _own;
 
     /// <summary>Takes an object; null if there is none.</summary>
     public static T? Take()
     {
-        Stack<T> own = _own ??= new Stack<T>(2 * Batch);
+        List<Slot> own = _own ??= new List<Slot>(2 * Batch);
         if (own.Count == 0)
             Move(Shared, own, Batch);
-        return own.TryPop(out T? item) ? item : null;
+        if (own.Count == 0)
+            return null;
+        T item = own[^1].Item;
+        own.RemoveAt(own.Count - 1);
+        return item;
     }
 
     /// <summary>Keeps an object, unless about <paramref name="keptMax"/> are kept already.</summary>
     public static void Return(T item, int keptMax)
     {
-        Stack<T> own = _own ??= new Stack<T>(2 * Batch);
+        List<Slot> own = _own ??= new List<Slot>(2 * Batch);
         if (own.Count == 2 * Batch)
             Move(own, Shared, keptMax);
-        own.Push(item);
+        own.Add(new Slot(item));
     }
 
-    private static void Move(Stack<T> from, Stack<T> to, int keptMax)
+    private static void Move(List<Slot> from, List<Slot> to, int keptMax)
     {
         lock (Gate)
         {
-            for (int i = 0; i < Batch && from.TryPop(out T? item); i++)
-            {
-                if (to.Count < keptMax)
-                    to.Push(item);
-            }
+            int left = Math.Max(0, from.Count - Batch);
+            int kept = Math.Clamp(keptMax - to.Count, 0, from.Count - left);
+            to.AddRange(CollectionsMarshal.AsSpan(from).Slice(left, kept));
+            CollectionsMarshal.SetCount(from, left);
         }
     }
+
+    /// <summary>Storing into an array of a class checks the object's type, and so reads it. An array of structs doesn't.</summary>
+    private readonly record struct Slot(T Item);
 }

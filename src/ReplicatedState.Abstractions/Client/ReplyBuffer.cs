@@ -5,6 +5,14 @@ namespace ReplicatedState;
 /// <summary>An encoded result in pooled memory. Dispose it after decoding, and don't read it afterwards.</summary>
 public struct ReplyBuffer : IDisposable
 {
+    /// <summary>
+    /// Replies are made on one thread and disposed on another, hundreds at a time. <see cref="ArrayPool{T}"/> takes a lock for each, and
+    /// keeps only a few dozen for each core. So results up to this size have a pool of their own.
+    /// </summary>
+    private const int SmallBytes = 512;
+
+    private const int SmallPooledMax = 1024;
+
     /// <summary>Most commands answer with one byte: nothing, a flag or a small number. Sharing these is cheaper than the pool.</summary>
     private static readonly byte[][] SingleBytes = [.. Enumerable.Range(0, 256).Select(static value => new[] { (byte)value })];
 
@@ -29,9 +37,13 @@ public struct ReplyBuffer : IDisposable
     /// <summary>Copies a result into pooled memory.</summary>
     public static ReplyBuffer Copy(ReadOnlySpan<byte> bytes)
     {
+        if (bytes.IsEmpty)
+            return default;
         if (bytes is [byte only])
             return new ReplyBuffer(SingleBytes[only], 1);
-        byte[] pooled = ArrayPool<byte>.Shared.Rent(bytes.Length);
+        byte[] pooled = bytes.Length <= SmallBytes
+            ? ObjectPool<byte[]>.Take() ?? new byte[SmallBytes]
+            : ArrayPool<byte>.Shared.Rent(bytes.Length);
         bytes.CopyTo(pooled);
         return new ReplyBuffer(pooled, bytes.Length);
     }
@@ -41,7 +53,9 @@ public struct ReplyBuffer : IDisposable
     {
         byte[]? pooled = _pooled;
         _pooled = null;
-        if (pooled is { Length: > 1 })
+        if (pooled is { Length: SmallBytes })
+            ObjectPool<byte[]>.Return(pooled, SmallPooledMax);
+        else if (pooled is { Length: > SmallBytes })
             ArrayPool<byte>.Shared.Return(pooled);
     }
 }

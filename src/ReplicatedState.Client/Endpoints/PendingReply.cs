@@ -12,7 +12,7 @@ namespace ReplicatedState.Client;
 public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolWorkItem
 {
     private const int PooledMax = 8192;
-    private ManualResetValueTaskSourceCore<EndpointReply> _core;
+    private ManualResetValueTaskSourceCore<bool> _core;
     private EndpointReply _reply;
     private OperationCanceledException? _cancelled;
     private CancellationTokenRegistration _watch;
@@ -81,14 +81,15 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         if (_cancelled is { } cancelled)
             _core.SetException(cancelled);
         else
-            _core.SetResult(_reply);
+            _core.SetResult(true);
     }
 
     EndpointReply IValueTaskSource<EndpointReply>.GetResult(short token)
     {
         try
         {
-            return _core.GetResult(token);
+            _core.GetResult(token);
+            return _reply;
         }
         finally
         {

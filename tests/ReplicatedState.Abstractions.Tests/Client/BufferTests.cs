@@ -85,6 +85,39 @@ public sealed class BufferTests
     }
 
     [Fact]
+    public void Replies_of_all_sizes_keep_their_bytes_while_others_are_reused()
+    {
+        byte[][] results = [.. Enumerable.Range(0, 1100).Select(static length => Enumerable.Repeat((byte)length, length).ToArray())];
+        for (int round = 0; round < 3; round++)
+        {
+            ReplyBuffer[] replies = [.. results.Select(static result => ReplyBuffer.Copy(result))];
+
+            Assert.Equal(results, replies.Select(static reply => reply.Bytes.ToArray()));
+            Array.ForEach(replies, static reply => reply.Dispose());
+            Array.Reverse(results);
+        }
+    }
+
+    [Fact]
+    public void Hundreds_of_small_replies_at_a_time_leave_no_garbage()
+    {
+        const int Rounds = 100;
+        byte[] result = new byte[300];
+        var replies = new ReplyBuffer[500];
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (int round = 0; round < Rounds; round++)
+        {
+            for (int i = 0; i < replies.Length; i++)
+                replies[i] = ReplyBuffer.Copy(result);
+            foreach (ref ReplyBuffer reply in replies.AsSpan())
+                reply.Dispose();
+        }
+
+        // The first round fills the pool, and other tests take from it.
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, Rounds / 10 * replies.Length * result.Length);
+    }
+
+    [Fact]
     public void A_disposed_reply_cannot_be_read()
     {
         ReplyBuffer reply = ReplyBuffer.Copy([1]);
