@@ -28,6 +28,7 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
         "etcd" => step.Protocol == Protocol.Unary,
         "hashicorp" => step.Protocol == Protocol.Own && step.Operation != Operation.Leased,
         "unsynced" => step.Protocol != Protocol.Own && step.Operation == Operation.Writes,
+        "direct" => step.Protocol != Protocol.Own && step.Operation != Operation.Local,
         "dotnext" or "kommander" or "bare" or "unreplicated" => step.Protocol != Protocol.Own,
         _ => true,
     };

@@ -3,11 +3,11 @@
 # Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [PROFILE=tcp] [TMPDIR=/var/tmp] compare.sh [rounds]
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
-# The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time)
-# and unsynced (tcp, acknowledging before it syncs).
+# The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
+# direct (journal, without the client and its sessions) and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp journal native unsynced dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp journal native direct unsynced dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
@@ -19,7 +19,7 @@ trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | unsynced | dotnext | kommander | bare | unreplicated) ;;
+    grpc | tcp | journal | direct | unsynced | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -41,6 +41,7 @@ run() {
   case $1 in
     grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
     journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
+    direct) KV_DIRECT=true CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     unsynced) CONSENSUS_STORAGE__SYNC_WRITES=false exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     native) CONSENSUS_STORAGE__TYPE=journal exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
     hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;

@@ -30,12 +30,14 @@ WebApplication node = nodeBuilder.Build();
 node.MapReplicatedState();
 await node.StartAsync();
 
-var service = new ReplicatedKv(node.Services.GetRequiredService<IKeyValuesClient>(), node.Services.GetRequiredService<ReplicatedNode>());
+IKeyValuesClient client = node.Services.GetRequiredService<IKeyValuesClient>();
+ReplicatedNode replica = node.Services.GetRequiredService<ReplicatedNode>();
+ReplicatedKv service = node.Configuration.GetValue<bool>("KV_DIRECT") ? new DirectKv(client, replica) : new ReplicatedKv(client, replica);
 WebApplication front = await service.ListenAsync(kvPort + index);
 
 // SIGUSR1, which has no name in PosixSignal: `kill -USR1` prints the costs since the last report, and so does SIGTERM at the end.
 var userSignal = (PosixSignal)(OperatingSystem.IsMacOS() ? 30 : 10);
-var costs = new CostReport(node.Services.GetRequiredService<ReplicatedNode>());
+var costs = new CostReport(replica);
 using PosixSignalRegistration? asked = OperatingSystem.IsWindows() ? null : PosixSignalRegistration.Create(userSignal, signal =>
 {
     signal.Cancel = true;

@@ -6,7 +6,7 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.Benchmarks;
 
 /// <summary>Serves the load generator through the generated client, as an application would.</summary>
-internal sealed class ReplicatedKv(IKeyValuesClient kv, ReplicatedNode node) : KvService
+internal class ReplicatedKv(IKeyValuesClient kv, ReplicatedNode node) : KvService
 {
     protected override async ValueTask<PutRes> PutAsync(PutReq request)
     {

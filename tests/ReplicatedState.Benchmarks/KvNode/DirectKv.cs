@@ -1,0 +1,82 @@
+using System.Buffers;
+using System.Collections.Concurrent;
+using Google.Protobuf;
+using MessagePack;
+using ReplicatedState.Benchmarks.Wire;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Serialization;
+
+namespace ReplicatedState.Benchmarks;
+
+/// <summary>
+/// Submits calls to the node without the client, to show the most that a faster client could gain. It has no sessions, retries, redirects,
+/// deadlines or cancellation, so no application should work like this.
+/// </summary>
+internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
+{
+    private static readonly StateMachineManifest Manifest = ManifestOf<KeyValues>();
+
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? _scratch;
+
+    private readonly ConcurrentQueue<DirectCall> _answered = new();
+    private readonly ReplicatedNode _node;
+    private readonly Action<DirectCall> _onAnswered;
+    private bool _isQueued;
+
+    public DirectKv(IKeyValuesClient kv, ReplicatedNode node)
+        : base(kv, node) => (_node, _onAnswered) = (node, OnAnswered);
+
+    /// <summary>Continues all answered callers in one work item, as the client does.</summary>
+    public void Execute()
+    {
+        Interlocked.Exchange(ref _isQueued, false);
+        while (_answered.TryDequeue(out DirectCall? call))
+            call.Continue();
+    }
+
+    protected override async ValueTask<PutRes> PutAsync(PutReq request) =>
+        new() { Id = request.Id, Ok = await SubmitAsync(request.Key, request.Value) is not null };
+
+    protected override async ValueTask<GetRes> GetAsync(GetReq request)
+    {
+        if (!request.Linearizable)
+            return await base.GetAsync(request);
+        byte[] body = await SubmitAsync(request.Key, null) ?? throw Unavailable("The node refused the read.");
+        return Answer(request, new MessagePackReader(body).ReadBytes() is { } value ? UnsafeByteOperations.UnsafeWrap(value.First) : null);
+    }
+
+    private static StateMachineManifest ManifestOf<T>()
+        where T : class, IReplicatedStateMachine<T> => T.Manifest;
+
+    /// <summary>Writes the value, or reads the key if there is none.</summary>
+    private ValueTask<byte[]?> SubmitAsync(ByteString key, ByteString? value)
+    {
+        ArrayBufferWriter<byte> scratch = _scratch ??= new ArrayBufferWriter<byte>();
+        scratch.ResetWrittenCount();
+        var writer = new MessagePackWriter(scratch);
+        CallFormat.WriteHeader(ref writer, (value is null ? Manifest.Queries : Manifest.Commands)[0].Id, value is null ? 1 : 2);
+        writer.WriteString(key.Span);
+        if (value is not null)
+            writer.Write(value.Span);
+        writer.Flush();
+        var call = new DirectCall(_onAnswered)
+        {
+            Kind = value is null ? RequestKind.Query : RequestKind.Command,
+            Machine = Manifest.Name,
+            Consistency = ReadConsistency.Linearizable,
+            Payload = Payload.Of(scratch.WrittenSpan.ToArray()),
+        };
+        _node.Submit(call);
+        return call.Task;
+    }
+
+    private void OnAnswered(DirectCall call)
+    {
+        _answered.Enqueue(call);
+        if (!Interlocked.Exchange(ref _isQueued, true))
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+}
