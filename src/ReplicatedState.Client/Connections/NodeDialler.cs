@@ -72,6 +72,6 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
         83,
         LogLevel.Warning,
         "The node at {Address} announces TCP and is reached only over gRPC, so this stream uses gRPC. "
-            + "Check for a proxy that passes only HTTP/2. Reason: {Reason}")]
+            + "A busy node can cause this once. If it lasts, check for a proxy that passes only HTTP/2. Reason: {Reason}")]
     private static partial void LogNoTcp(ILogger logger, string address, string reason);
 }
