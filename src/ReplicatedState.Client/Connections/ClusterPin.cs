@@ -24,6 +24,9 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     private ClusterIdentity _identity;
     private volatile int _moves;
 
+    /// <summary>Raised before any call can reach the next cluster. Clients that share an endpoint factory move together.</summary>
+    public event Action? Moving;
+
     /// <summary>How often the client has moved to another cluster. Streams that were dialled before a move take no more calls.</summary>
     public int Moves => _moves;
 
@@ -57,7 +60,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 
     /// <summary>Why an opened stream gets no calls; null if it may. A node of an earlier release names no cluster, and gets them.</summary>
     /// <param name="stream">The stream.</param>
-    /// <param name="onMove">Called with the former and the new cluster before any call can reach the new one.</param>
+    /// <param name="onMove">Called with the former and the new cluster, if this stream causes a move.</param>
     public string? Refusal(CallStream stream, Action<ClusterIdentity, ClusterIdentity> onMove)
     {
         lock (_gate)
@@ -73,6 +76,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                     return "the node hasn't joined a cluster yet";
                 if (!MayMoveTo(named))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
+                Moving?.Invoke();
                 onMove(_identity, named);
                 (_identity, _members) = (named, []);
                 _moves++;

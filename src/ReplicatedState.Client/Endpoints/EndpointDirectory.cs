@@ -21,10 +21,10 @@ internal sealed class EndpointDirectory : IAsyncDisposable
         _configured = _endpoints.Length;
     }
 
-    /// <summary>Raised when the client moves to another cluster, before a call can reach it.</summary>
+    /// <summary>Raised once or more when the client moves to another cluster, before a call can reach it.</summary>
     public event Action? Moving;
 
-    /// <summary>How often the client has moved to another cluster.</summary>
+    /// <summary>A number that changes whenever the client moves to another cluster.</summary>
     public int Moves => Volatile.Read(ref _moves);
 
     /// <summary>The number of known nodes.</summary>

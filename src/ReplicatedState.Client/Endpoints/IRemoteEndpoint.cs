@@ -12,7 +12,7 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Called with the comma-separated addresses of the cluster's members whenever the node reports a change.</summary>
     Action<string>? OnMembers { set; }
 
-    /// <summary>Called when the client moves to this node's cluster from another one, before a call can reach it.</summary>
+    /// <summary>Called when the client moves to another cluster, before a call can reach it.</summary>
     Action? OnMove { set; }
 
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>

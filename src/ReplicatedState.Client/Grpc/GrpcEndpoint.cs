@@ -51,6 +51,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         Address = address;
         _cluster = cluster;
         cluster.Add(address);
+        cluster.Moving += OnMoving;
         _time = options.TimeProvider;
         _resultSizeMax = options.MaxMessageSize;
         _security = options.Security;
@@ -124,6 +125,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
 
         await serving.ConfigureAwait(false);
+        _cluster.Moving -= OnMoving;
         _dialler.Dispose();
     }
 
@@ -228,7 +230,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private async ValueTask OpenAsync(CallStream stream, NodeDialler dialler, CancellationToken cancellation)
     {
         await stream.OpenAsync(dialler, _security, cancellation).ConfigureAwait(false);
-        string? mismatch = _cluster.Refusal(stream, OnMove);
+        string? mismatch = _cluster.Refusal(stream, (former, next) => LogMoved(_logger, former, next, Address));
         bool isNews = Interlocked.Exchange(ref _lastMismatch, mismatch) != mismatch;
         if (mismatch is null)
             return;
@@ -243,11 +245,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _onMembers?.Invoke(members);
     }
 
-    private void OnMove(ClusterIdentity former, ClusterIdentity next)
-    {
-        _onMove?.Invoke();
-        LogMoved(_logger, former, next, Address);
-    }
+    private void OnMoving() => _onMove?.Invoke();
 
     private ResiliencePipeline CreateOpening(ReplicatedStateClientOptions options)
     {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Tests.Scripted;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
@@ -64,6 +65,24 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
             [(RequestKind.OpenSession, 0), (RequestKind.Command, 9)],
             CallsOf(successor).Select(static request => (request.Kind, (int)request.Session)));
         await second.LoggedAsync($"moves from the cluster {Own}/0 to {Other}/{epoch}");
+    }
+
+    [Fact]
+    public async Task All_clients_of_one_endpoint_factory_open_new_sessions_after_a_move()
+    {
+        ScriptedNode successor = Node(Other, epoch: 1, session: 9);
+        NodeHost host = await StartAsync(Node(Own));
+        var options = new ReplicatedStateClientOptions { Endpoints = { host.Address } };
+        var endpoints = new GrpcEndpointFactory(options);
+        await using ReplicatedStateClient mover = new(options, endpoints), other = new(options, endpoints);
+        await CommandAsync(other);
+        await StopAsync(host);
+        await StartAsync(successor, host.Port);
+
+        await CommandAsync(mover);
+        await CommandAsync(other);
+
+        Assert.Equal([9, 9], successor.Requests.Where(static r => r.Kind == RequestKind.Command).Select(static r => (int)r.Session));
     }
 
     [Fact]
