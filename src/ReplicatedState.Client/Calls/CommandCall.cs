@@ -25,6 +25,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     protected override LeaderWait LeaderWait => route.LeaderWait;
 
+    protected override CancelledCalls Cancelled => route.CancelledCommands;
+
     /// <summary>Starts a call with an encoded command. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded command.</param>
     /// <param name="key">The idempotency key, which replaces the session; empty for none.</param>

@@ -53,6 +53,8 @@ internal sealed class MachineChannel(
             call?.Finish();
             if (isReusable)
                 route.Commands.Return(call!);
+            else if (cancellationToken.IsCancellationRequested)
+                call?.NoteCancelled();
             request.Dispose();
         }
     }
@@ -107,6 +109,8 @@ internal sealed class MachineChannel(
             call?.Finish();
             if (isReusable)
                 route.Queries.Return(call!);
+            else if (cancellationToken.IsCancellationRequested)
+                call?.NoteCancelled();
             request.Dispose();
         }
     }

@@ -6,6 +6,7 @@ namespace ReplicatedState.Client.Calls;
 internal sealed class MachineRoute
 {
     private readonly CallEnvironment _environment;
+    private readonly CancelledCalls[] _cancelledQueries;
 
     public MachineRoute(string? machine, CallEnvironment environment)
     {
@@ -16,6 +17,8 @@ internal sealed class MachineRoute
         Watched = new PreferredEndpoint(environment.Directory);
         LeaderSearch = new LeaderSearch(machine, Leader, environment.Directory);
         LeaderWait = new LeaderWait(environment.Options.TimeProvider);
+        CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
+        _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
@@ -50,6 +53,12 @@ internal sealed class MachineRoute
 
     /// <summary>The pooled query calls.</summary>
     public CallPool<QueryCall> Queries { get; }
+
+    /// <summary>The commands that their callers have cancelled.</summary>
+    public CancelledCalls CancelledCommands { get; }
+
+    /// <summary>The same for queries. Each level counts alone, because a faulty node may still answer the weaker ones.</summary>
+    public CancelledCalls CancelledQueries(ConsistencyLevel level) => _cancelledQueries[(int)level];
 
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)

@@ -49,9 +49,19 @@ internal static class PagedCall
             using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
             var call = new QueryCall(environment, route) { InPages = true, TraceParent = span.TraceParent };
             call.Begin(request, consistency, seen);
-            AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
-            if (outcome.RetryAfter is not null)
-                outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
+            AttemptOutcome outcome;
+            try
+            {
+                outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
+                if (outcome.RetryAfter is not null)
+                    outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException)
+            {
+                call.NoteCancelled();
+                throw;
+            }
+
             if (outcome.Error is not { } error)
                 return (outcome.Reply, call.AnsweredBy!);
             span.Note(error);

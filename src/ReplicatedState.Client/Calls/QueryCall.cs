@@ -34,6 +34,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     protected override LeaderWait LeaderWait => route.LeaderWait;
 
+    protected override CancelledCalls Cancelled => route.CancelledQueries(_consistency.Level);
+
     private bool OwnNodeAnswersAlone => Environment.Options.OwnNode is { } node
         && (_consistency.Level == ConsistencyLevel.Local ? node.Serves(route.Machine) : node.Leads(route.Machine));
 

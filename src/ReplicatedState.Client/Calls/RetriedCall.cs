@@ -10,8 +10,8 @@ namespace ReplicatedState.Client.Calls;
 /// </remarks>
 internal abstract class RetriedCall(CallEnvironment environment)
 {
-    /// <summary>Longer than an election, so that a node's own client stays in its process while the group only changes leaders.</summary>
-    private static readonly TimeSpan OwnNodePatience = TimeSpan.FromSeconds(3);
+    /// <summary>Longer than an election, so that a client stays with its node while the group only changes leaders.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private (string Node, string? Reason) _lastFailure;
@@ -55,6 +55,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>Where the call waits while it finds no leader; null if it needs none.</summary>
     protected virtual LeaderWait? LeaderWait => null;
 
+    /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
+    protected virtual CancelledCalls? Cancelled => null;
+
     /// <summary>Restarts the measurement of the call's duration.</summary>
     protected void Restart() => _startedAt = Environment.Options.TimeProvider.GetTimestamp();
 
@@ -89,6 +92,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
             _wasWoken = await wait.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
         else
             await Task.Delay(delay, Environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Notes that the caller has cancelled the call. If that goes on without a result, later calls go to another node.</summary>
+    public void NoteCancelled()
+    {
+        if (Cancelled?.NoteCancelled(Patience) != true)
+            return;
+        LearnOwnMembers();
+        Preferred.Leave(Preferred.Current);
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
@@ -157,8 +169,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
         _lastRefusal = reply.Status == ReplyStatus.OutcomeUnknown ? _lastRefusal : Refusal.ToException(reply);
         if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
             return AttemptOutcome.Failed(End(_lastRefusal!));
-        if (Environment.Options.OwnNode is { } own && Lifetime - Remaining >= OwnNodePatience)
-            Environment.Directory.Learn(own.Members);
+        if (Lifetime - Remaining >= Patience)
+            LearnOwnMembers();
         switch (reply.Status)
         {
             case ReplyStatus.NotLeader:
@@ -223,7 +235,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
     protected virtual void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         Seen?.Note(reply);
+        Cancelled?.NoteResult();
         AnsweredBy = endpoint;
+    }
+
+    /// <summary>A node's own client knows only that node until it needs another.</summary>
+    private void LearnOwnMembers()
+    {
+        if (Environment.Options.OwnNode is { } own)
+            Environment.Directory.Learn(own.Members);
     }
 
     private AttemptOutcome RetryUnreached(int nodes)
