@@ -81,10 +81,7 @@ internal sealed class InProcessCall : NodeRequest
         InPages = request.InPages;
         Cursor = request.Cursor;
         Page = request.Page;
-        bool mayWait = request is not { Kind: ClientCallKind.Query, Consistency.Level: ConsistencyLevel.Local };
-        DeadlineMs = mayWait && request.Timeout > TimeSpan.Zero
-            ? clock.MonotonicMs + (long)request.Timeout.TotalMilliseconds
-            : long.MaxValue;
+        DeadlineMs = request.Timeout > TimeSpan.Zero ? clock.MonotonicMs + (long)request.Timeout.TotalMilliseconds : long.MaxValue;
 
         // A caller that cancels reuses the request's memory while the node may still read the payload.
         PayloadSlab slab = request.Payload.Length <= OwnBytes ? _own : RequestSlabs.Shared.Rent(request.Payload.Length);

@@ -13,7 +13,8 @@ internal static class ReplyTooLarge
     public static NodeReply Instead(in NodeReply reply, RequestKind kind, int sizeMax) => new()
     {
         Status = kind == RequestKind.Command ? ReplyStatus.ReplyUnavailable : ReplyStatus.PayloadTooLarge,
-        Message = $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted (transport.max_message_size of the node, "
+        Message = (kind == RequestKind.Command ? "The command was executed. " : "")
+            + $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted (transport.max_message_size of the node, "
             + "MaxMessageSize of the client).",
         Index = reply.Index,
         Term = reply.Term,

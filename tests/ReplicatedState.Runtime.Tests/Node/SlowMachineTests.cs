@@ -12,7 +12,7 @@ using ReplicatedState.Testing;
 namespace ReplicatedState.Runtime.Tests.Node;
 
 /// <summary>Machines whose calls take time, virtual or real.</summary>
-public sealed class SlowMachineTests : IDisposable
+public sealed partial class SlowMachineTests : IDisposable
 {
     private const string Other = "other";
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);

@@ -82,9 +82,8 @@ internal sealed class ApplyLoop : IApplyObserver
     {
         if (!_machine.IsFilled || !(HasMore || _reads.HasReady(_machine.Applied)))
             return;
-        // A paged query returns many items, so it never runs on the shard, however quick the machine is otherwise.
         _machine.IsQuick = !_pace.IsSlow(_node.Clock.MonotonicUs);
-        if (!_machine.IsQuick || _reads.HasReadyInPages(_machine.Applied) || !TryRunHere())
+        if (!_machine.IsQuick || _reads.HasReadyForWorker(_machine.Applied) || !TryRunHere())
             LendBatch();
     }
 

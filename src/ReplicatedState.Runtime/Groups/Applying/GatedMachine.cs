@@ -6,9 +6,24 @@ namespace ReplicatedState.Runtime.Groups;
 /// <remarks>An installed snapshot brings a new pair. A query that has begun finishes on the old state, which is freed after it.</remarks>
 internal sealed class GatedMachine(GroupMachine machine)
 {
+    /// <summary>Longer than a slice of quick calls takes.</summary>
+    private const int WaitMsMax = 1;
+
+    private bool _isBusy;
+
     /// <summary>Held during every access to the machine.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The machine.</summary>
     public GroupMachine Machine { get; } = machine;
+
+    /// <summary>Takes the lock for a thread that has other work. Only the first one waits for a long call, and only briefly.</summary>
+    public MachineHold TryHold()
+    {
+        bool wasBusy = _isBusy;
+        bool isHeld = Gate.TryEnter(wasBusy ? 0 : WaitMsMax);
+        if (wasBusy == isHeld)
+            _isBusy = !isHeld;
+        return isHeld ? new MachineHold(Gate) : MachineHold.Busy;
+    }
 }

@@ -163,6 +163,9 @@ internal sealed class GroupMachineSlot
     /// <summary>Applies the next entry; false if the machine has halted. Call it under <see cref="Gate"/>.</summary>
     public bool Apply(in Entry entry) => Owned.Machine.Apply(entry);
 
+    /// <summary>Keeps other threads from the machine, so that the members for any thread don't block. Any thread.</summary>
+    public MachineHold TryHold() => Readable is { } current ? current.TryHold() : default;
+
     /// <summary>True if the machine is available and has applied this index. Any thread.</summary>
     public bool HasApplied(ulong index)
     {
@@ -178,39 +181,32 @@ internal sealed class GroupMachineSlot
     public ReplyStatus Query(
         in ReadOnlySequence<byte> query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied)
     {
-        if (Readable is { } current)
-        {
-            lock (current.Gate)
-            {
-                // Checked under the lock: once the state is known to be wrong and the previous holder has released the lock, no query is
-                // answered.
-                if (Objection is { } objection)
-                    return Refuse(objection, out code, out message, out applied);
-                applied = current.Machine.AppliedIndex;
-                return current.Machine.Query(query, body, out code, out message);
-            }
-        }
-
-        return RefuseUnfilled(out code, out message, out applied);
-    }
-
-    /// <summary>The same with the result in pooled memory.</summary>
-    public ReplyStatus Query(ReadOnlyMemory<byte> query, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
-    {
-        body = default;
         if (Readable is not { } current)
             return RefuseUnfilled(out code, out message, out applied);
         lock (current.Gate)
         {
+            // Checked under the lock: once the state is known to be wrong and the lock has been released, no query is answered.
             if (Objection is { } objection)
                 return Refuse(objection, out code, out message, out applied);
             applied = current.Machine.AppliedIndex;
-            var reader = new MessagePackReader(query);
-            ReplyStatus status = current.Machine.Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
-            if (status == ReplyStatus.Ok)
-                body = ReplyBuffer.Copy(answer);
-            return status;
+            return current.Machine.Query(query, body, out code, out message);
         }
+    }
+
+    /// <summary>The same with the result in pooled memory. Null, without waiting, if the machine is missing, busy or distrusted.</summary>
+    public ReplyStatus? TryQuery(ReadOnlyMemory<byte> query, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
+    {
+        (body, code, message, applied) = (default, null, null, 0);
+        if (Readable is not { } current)
+            return null;
+        using MachineHold hold = current.TryHold();
+        if (hold.IsBusy || Objection is not null)
+            return null;
+        applied = current.Machine.AppliedIndex;
+        var reader = new MessagePackReader(query);
+        ReplyStatus status = current.Machine.Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
+        body = ReplyBuffer.Copy(answer);
+        return status;
     }
 
     /// <summary>Answers a query with a paged result from the current state. Any thread.</summary>
@@ -264,12 +260,7 @@ internal sealed class GroupMachineSlot
         oldest = default;
         isEmpty = true;
         if (Readable is not { } current)
-        {
-            applied = _seen.Applied;
-            message = _difference ?? Missing ?? WaitsFor;
-            return (_difference ?? Missing) is null ? ReplyStatus.NoLeader : ReplyStatus.MachineHalted;
-        }
-
+            return RefuseUnfilled(out _, out message, out applied);
         lock (current.Gate)
         {
             GroupMachine machine = current.Machine;

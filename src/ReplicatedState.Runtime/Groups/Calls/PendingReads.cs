@@ -40,7 +40,12 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     public void AddOfSession(NodeRequest query) => Arriving(ref _ofSessions).Add(query);
 
     /// <summary>Adds a query for which the state is recent enough. It waits only for the machine.</summary>
-    public void AddRecent(NodeRequest query) => Arriving(ref _unasked).Add(query);
+    public void AddRecent(NodeRequest query, bool needsWorker)
+    {
+        ReadBatch batch = Arriving(ref _unasked);
+        batch.Add(query);
+        batch.NeedsWorker |= needsWorker;
+    }
 
     /// <summary>
     /// Asks a quorum about queries that a lease had confirmed but no longer covers. Like every read, this uses a new context.
@@ -116,12 +121,12 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
         return false;
     }
 
-    /// <summary>True if a batch that contains a paged query can be answered now.</summary>
-    public bool HasReadyInPages(ulong applied)
+    /// <summary>True if a batch that needs the apply worker can be answered now.</summary>
+    public bool HasReadyForWorker(ulong applied)
     {
         foreach (ReadBatch batch in _asked)
         {
-            if (batch.HasInPages && batch.IsReady(applied))
+            if (batch.NeedsWorker && batch.IsReady(applied))
                 return true;
         }
 
@@ -152,7 +157,7 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
         _spare.Push(batch);
     }
 
-    /// <summary>Ends the queries whose deadline has passed.</summary>
+    /// <summary>Ends the queries whose deadline has passed, or whose caller has left: they would hold their arguments until then.</summary>
     public void ExpireAt(long nowMs, ulong applied)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
@@ -161,7 +166,7 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {
                 NodeRequest query = batch.Queries[i];
-                if (query.DeadlineMs > nowMs)
+                if (query.DeadlineMs > nowMs && !query.IsAbandoned)
                     continue;
                 batch.Queries.RemoveAt(i);
                 completions.Refuse(

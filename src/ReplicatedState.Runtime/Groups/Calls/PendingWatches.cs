@@ -23,16 +23,16 @@ internal sealed class PendingWatches(Completions completions)
     /// <summary>Whether events have been emitted since the watches were last checked.</summary>
     public bool HasNews(GroupMachine machine) => _waiting.Count > 0 && machine.EventsEnd != _seen;
 
-    /// <summary>Adds a watch that has no event yet.</summary>
+    /// <summary>Adds a watch.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="eventId">Which of the machine's events.</param>
-    /// <param name="from">The position from which on events count.</param>
+    /// <param name="watch">Which of the machine's events, and from which position on.</param>
     /// <param name="untilMs">When it stops waiting.</param>
-    public void Add(NodeRequest call, uint eventId, EventOffset from, long untilMs)
+    /// <param name="isChecked">Whether it is known to have no event yet.</param>
+    public void Add(NodeRequest call, in EventRequest watch, long untilMs, bool isChecked)
     {
-        if (_waiting.Count == 0)
+        if (_waiting.Count == 0 || !isChecked)
             _seen = default;
-        _waiting.Add(new PendingWatch(call, eventId, from, untilMs));
+        _waiting.Add(new PendingWatch(call, watch.EventId, watch.From.Offset, untilMs));
     }
 
     /// <summary>Ends the watches whose event has been emitted, or is no longer kept. Some may be left for the next turn.</summary>

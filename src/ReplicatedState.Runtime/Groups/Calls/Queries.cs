@@ -10,7 +10,7 @@ using ReplicatedState.Runtime.Transport;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Queries: each waits until the state is as recent as its consistency level demands, and is then answered.</summary>
-internal sealed class Queries(
+internal sealed partial class Queries(
     NodeContext node,
     ClusterGroup group,
     RaftCore core,
@@ -22,73 +22,7 @@ internal sealed class Queries(
     CursorTable cursors,
     Completions completions)
 {
-    private const int SlowQueryPauseFactor = 100;
-    private long _slowUntilUs;
-
-    /// <summary>
-    /// Answers or refuses a query for which the current state is recent enough. False if the shard has to handle it. Any thread.
-    /// </summary>
-    public bool TryAnswerAtOnce(NodeRequest query)
-    {
-        ReadConsistency consistency = query.Consistency;
-        if (consistency.Level == ConsistencyLevel.Local)
-        {
-            Answer(query);
-            return true;
-        }
-
-        if (consistency.Level == ConsistencyLevel.Lease)
-            return TryAnswerByPublishedLease(query);
-        if (consistency.Level != ConsistencyLevel.Session)
-            return false;
-        if (FlawOf(consistency.Token) is { } flaw)
-        {
-            completions.Refuse(query, ReplyStatus.InvalidConsistency, flaw);
-            return true;
-        }
-
-        if (!machine.HasApplied(consistency.Token.Index))
-            return false;
-        Answer(query);
-        return true;
-    }
-
-    /// <summary>
-    /// Answers a local query of this process without a <see cref="NodeRequest"/>. False if it has to be submitted: to be traced, or because
-    /// the machine refuses to run it. Any thread.
-    /// </summary>
-    /// <param name="query">The encoded query.</param>
-    /// <param name="reply">The reply without its body.</param>
-    /// <param name="body">The result, which the caller disposes.</param>
-    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
-    {
-        reply = default;
-        body = default;
-        if (Tracing.Source.HasListeners() && node.Options.Telemetry.TraceSampleRate is not null)
-            return false;
-        long beganUs = node.Clock.MonotonicUs;
-
-        // The query's culture is an async-local, and no async method lies between here and the caller.
-        ExecutionContext? context = ExecutionContext.Capture();
-        ReplyStatus status = machine.Query(query, out body, out string? code, out string? message, out ulong applied);
-        if (context is not null)
-            ExecutionContext.Restore(context);
-        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
-            return false;
-        completions.CountQuery(status, node.Clock.MonotonicUs - beganUs);
-        reply = new NodeReply
-        {
-            Status = status,
-            Code = code,
-            Message = message,
-            Index = applied,
-            Group = group.Id.Value,
-            Epoch = node.Identity.Epoch,
-        };
-        return true;
-    }
-
-    /// <summary>Takes an admitted query for which the current state may be too old.</summary>
+    /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
     {
         ReadConsistency consistency = query.Consistency;
@@ -98,8 +32,11 @@ internal sealed class Queries(
                 pending.Add(query, ReadMode.Lease);
                 break;
             case ConsistencyLevel.BoundedStaleness when IsFresh(consistency.MaxStalenessMs):
+                pending.AddRecent(query, needsWorker: false);
+                break;
+            case ConsistencyLevel.Local:
             case ConsistencyLevel.Session when consistency.Token.Index <= machine.Applied:
-                pending.AddRecent(query);
+                pending.AddRecent(query, needsWorker: true); // what is too slow for a caller's thread is so for the shard
                 break;
             case ConsistencyLevel.Session:
                 pending.AddOfSession(query);
@@ -176,27 +113,6 @@ internal sealed class Queries(
         return true;
     }
 
-    /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
-    /// <remarks>The caller may be reading a stream with calls for other machines, so a busy or slow machine goes the long way.</remarks>
-    private bool TryAnswerByPublishedLease(NodeRequest query)
-    {
-        if (query.InPages || !node.Options.Advanced.ReadIndex)
-            return false;
-        if (!machine.IsQuick || machine.IsLent || query.ArrivedUs < Volatile.Read(ref _slowUntilUs))
-            return false;
-        if (!lease.Holds(out HardState before) || !machine.HasApplied(before.Commit))
-            return false;
-        using FrameBuffer body = FrameBuffer.Rent();
-        ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out _);
-        long tookUs = node.Clock.MonotonicUs - query.ArrivedUs;
-        if (tookUs >= node.Options.Raft.TickMs * 1000L)
-            Volatile.Write(ref _slowUntilUs, query.ArrivedUs + (tookUs * SlowQueryPauseFactor));
-        if (!lease.Holds(out HardState after) || after.Term != before.Term)
-            return false;
-        Reply(query, new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied }, null);
-        return true;
-    }
-
     private bool MayRelease(in ConfirmedRead read)
     {
         if (machine.HaltReason is not null || !clock.TryRead(out ClockReading now))
@@ -211,19 +127,6 @@ internal sealed class Queries(
     /// </summary>
     private bool IsFresh(int maxStalenessMs) =>
         core.StateIsFreshAsOfMs is { } asOf && core.Clock.MonotonicMs - asOf + node.Options.Raft.TickMs <= maxStalenessMs;
-
-    private string? FlawOf(SessionToken token)
-    {
-        if (token.IsEmpty)
-            return null;
-        if (token.Group != group.Id.Value)
-            return $"The session token {token} is of group {token.Group}, and the query asks group {group.Id} ('{group.Name}').";
-        uint epoch = node.Identity.Epoch;
-        return token.Epoch == epoch
-            ? null
-            : $"The session token {token} is of epoch {token.Epoch}, and this node's is {epoch}: the cluster was restored or "
-                + "recovered by force, and what the session has seen may be gone. Begin a new session.";
-    }
 
     /// <summary>
     /// Runs a query with a paged result. The machine produces the whole result at once, as for any query. The client fetches the pages

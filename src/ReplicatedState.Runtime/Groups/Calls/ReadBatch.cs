@@ -23,8 +23,8 @@ internal sealed class ReadBatch
     /// </summary>
     public ulong EntryTerm { get; set; }
 
-    /// <summary>True if one of the queries wants its result in pages.</summary>
-    public bool HasInPages { get; private set; }
+    /// <summary>True if one of the queries may take too long for the shard, such as one with a result in pages.</summary>
+    public bool NeedsWorker { get; set; }
 
     /// <summary>The queries.</summary>
     public List<NodeRequest> Queries { get; } = [];
@@ -36,7 +36,7 @@ internal sealed class ReadBatch
     public void Add(NodeRequest query)
     {
         Queries.Add(query);
-        HasInPages |= query.InPages;
+        NeedsWorker |= query.InPages;
     }
 
     /// <summary>Whether any of the queries can be answered from a state that has applied this index.</summary>
@@ -60,6 +60,6 @@ internal sealed class ReadBatch
         Confirmed = null;
         IsOfSessions = false;
         EntryTerm = 0;
-        HasInPages = false;
+        NeedsWorker = false;
     }
 }

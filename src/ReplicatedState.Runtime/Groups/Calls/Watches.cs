@@ -39,23 +39,26 @@ internal sealed class Watches(
             return true;
         }
 
-        return !watch.From.IsNow && TryAnswer(call, watch);
+        return !watch.From.IsNow && TryAnswer(call, watch, out _);
     }
 
-    /// <summary>Takes an admitted watch that has no event yet.</summary>
+    /// <summary>Takes an admitted watch that has no event yet, or whose machine is busy.</summary>
     public void Take(NodeRequest call, long nowMs)
     {
         EventRequest watch = EventRequest.Read(call.Payload.Memory);
         if (watch.From.IsNow)
             reads.Add(call, ReadMode.Linearizable); // now is what a linearizable query would see
-        else if (!TryAnswer(call, watch))
-            pending.Add(call, watch.EventId, watch.From.Offset, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2));
+        else if (!TryAnswer(call, watch, out bool isChecked))
+            pending.Add(call, watch, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2), isChecked);
     }
 
-    /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent.</summary>
+    /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent or busy.</summary>
     public void AnswerReady()
     {
-        if (machine.Machine is { } current && pending.HasNews(current))
+        if (machine.Machine is not { } current || !pending.HasNews(current))
+            return;
+        using MachineHold hold = machine.TryHold();
+        if (!hold.IsBusy)
             pending.AnswerReady(current, _answer ??= Answer);
     }
 
@@ -74,7 +77,13 @@ internal sealed class Watches(
     /// <summary>Answers a watch with the events that there are, or with none, and returns the size of the reply. Any thread.</summary>
     public int Answer(NodeRequest call) => Answer(call, EventRequest.Read(call.Payload.Memory), evenWithNothing: true)!.Value;
 
-    private bool TryAnswer(NodeRequest call, in EventRequest watch) => Answer(call, watch, evenWithNothing: false) is not null;
+    /// <summary>Neither the shard nor a stream's reader may wait for a busy machine.</summary>
+    private bool TryAnswer(NodeRequest call, in EventRequest watch, out bool isChecked)
+    {
+        using MachineHold hold = machine.TryHold();
+        isChecked = !hold.IsBusy;
+        return isChecked && Answer(call, watch, evenWithNothing: false) is not null;
+    }
 
     private int? Answer(NodeRequest call, in EventRequest watch, bool evenWithNothing)
     {

@@ -40,6 +40,9 @@ internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
         _tally.Query(ref query, ref reply);
     }
 
+    public bool WriteEvent<TEvent>(TEvent value, int version, ref MessagePackWriter writer, out uint id) =>
+        _tally.WriteEvent(value, version, ref writer, out id);
+
     public void WriteSnapshot(ref MessagePackWriter writer, int version)
     {
         Hook?.Invoke("write");

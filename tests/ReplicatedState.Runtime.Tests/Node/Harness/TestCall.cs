@@ -43,8 +43,6 @@ internal sealed class TestCall : NodeRequest
 
     public override void Complete(in NodeReply reply)
     {
-        Completions++;
-        Assert.Equal(1, Completions);
         Status = reply.Status;
         Body = reply.Body.ToArray();
         Message = reply.Message;
@@ -52,5 +50,6 @@ internal sealed class TestCall : NodeRequest
         LeaderName = reply.LeaderName;
         Index = reply.Index;
         NextCursor = reply.Cursor;
+        Assert.Equal(1, ++Completions);
     }
 }

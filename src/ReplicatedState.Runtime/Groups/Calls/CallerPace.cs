@@ -1,0 +1,30 @@
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>
+/// Decides whether queries run on their caller's thread, by the time that earlier ones took there. That thread may be reading a stream with
+/// calls for other machines, or belong to the thread pool. Any thread; a lost update only delays a pause.
+/// </summary>
+internal sealed class CallerPace
+{
+    private const long SlowUs = 5_000;
+
+    /// <summary>With this, slow queries take a hundredth of their callers' time.</summary>
+    private const int PauseFactor = 100;
+
+    private long _pausedUntilUs;
+    private bool _wasSlow;
+
+    public bool Allows(long nowUs) => nowUs >= Volatile.Read(ref _pausedUntilUs);
+
+    /// <summary>Records a query. One slow query proves nothing: it may have been compiled or interrupted. Two in a row do.</summary>
+    public void Count(long beganUs, long tookUs)
+    {
+        bool isSlow = tookUs >= SlowUs;
+        if (isSlow != _wasSlow)
+            _wasSlow = isSlow;
+        else if (isSlow)
+            PauseAfter(beganUs, tookUs);
+    }
+
+    public void PauseAfter(long beganUs, long tookUs) => Volatile.Write(ref _pausedUntilUs, beganUs + (tookUs * PauseFactor));
+}

@@ -1,0 +1,127 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Cursors;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Transport;
+
+namespace ReplicatedState.Runtime.Groups;
+
+// Queries that run on their caller's thread. If the machine is busy, they go to the shard, where they can be cancelled.
+internal sealed partial class Queries
+{
+    private readonly CallerPace _pace = new();
+
+    /// <summary>
+    /// Answers or refuses a query for which the current state is recent enough. False if the shard has to handle it. Any thread.
+    /// </summary>
+    public bool TryAnswerAtOnce(NodeRequest query)
+    {
+        switch (query.Consistency.Level)
+        {
+            case ConsistencyLevel.Local:
+                return TryAnswerFrom(index: 0, query);
+            case ConsistencyLevel.Lease:
+                return TryAnswerByPublishedLease(query);
+            case ConsistencyLevel.Session when FlawOf(query.Consistency.Token) is { } flaw:
+                completions.Refuse(query, ReplyStatus.InvalidConsistency, flaw);
+                return true;
+            case ConsistencyLevel.Session:
+                return TryAnswerFrom(query.Consistency.Token.Index, query);
+            default:
+                return false;
+        }
+    }
+
+    /// <summary>
+    /// Answers a local query of this process without a <see cref="NodeRequest"/>. False if it has to be submitted: to be traced, to wait,
+    /// or because the machine refuses to run it. Any thread.
+    /// </summary>
+    /// <param name="query">The encoded query.</param>
+    /// <param name="reply">The reply without its body.</param>
+    /// <param name="body">The result, which the caller disposes.</param>
+    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
+    {
+        reply = default;
+        body = default;
+        long beganUs = node.Clock.MonotonicUs;
+        if (!_pace.Allows(beganUs) || (Tracing.Source.HasListeners() && node.Options.Telemetry.TraceSampleRate is not null))
+            return false;
+
+        // The query's culture is an async-local, and no async method lies between here and the caller.
+        ExecutionContext? context = ExecutionContext.Capture();
+        ReplyStatus? status = machine.TryQuery(query, out body, out string? code, out string? message, out ulong applied);
+        if (context is not null)
+            ExecutionContext.Restore(context);
+        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
+            return false;
+        long tookUs = node.Clock.MonotonicUs - beganUs;
+        _pace.Count(beganUs, tookUs);
+        completions.CountQuery(status.Value, tookUs);
+        reply = new NodeReply
+        {
+            Status = status.Value,
+            Code = code,
+            Message = message,
+            Index = applied,
+            Group = group.Id.Value,
+            Epoch = node.Identity.Epoch,
+        };
+        return true;
+    }
+
+    private bool TryAnswerFrom(ulong index, NodeRequest query)
+    {
+        using FrameBuffer body = FrameBuffer.Rent();
+        if (!TryRunFrom(index, query, body, out NodeReply reply, out PagedResult? rest))
+            return false;
+        _pace.Count(query.ArrivedUs, node.Clock.MonotonicUs - query.ArrivedUs);
+        Reply(query, reply, rest);
+        return true;
+    }
+
+    /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
+    private bool TryAnswerByPublishedLease(NodeRequest query)
+    {
+        if (query.InPages || !node.Options.Advanced.ReadIndex || !machine.IsQuick || machine.IsLent || !lease.Holds(out HardState before))
+            return false;
+        using FrameBuffer body = FrameBuffer.Rent();
+        if (!TryRunFrom(before.Commit, query, body, out NodeReply reply, out _))
+            return false;
+
+        // The machine has passed its probation, so one slow query is enough.
+        long tookUs = node.Clock.MonotonicUs - query.ArrivedUs;
+        if (tookUs >= node.Options.Raft.TickMs * 1000L)
+            _pace.PauseAfter(query.ArrivedUs, tookUs);
+        if (!lease.Holds(out HardState after) || after.Term != before.Term)
+            return false;
+        Reply(query, reply, null);
+        return true;
+    }
+
+    /// <summary>Runs a query if the machine is free, and has applied an index.</summary>
+    private bool TryRunFrom(ulong index, NodeRequest query, FrameBuffer body, out NodeReply reply, out PagedResult? rest)
+    {
+        reply = default;
+        rest = null;
+        if (!_pace.Allows(query.ArrivedUs))
+            return false;
+        using MachineHold hold = machine.TryHold();
+        if (hold.IsBusy || !machine.HasApplied(index))
+            return false;
+        ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out rest);
+        reply = new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied };
+        return true;
+    }
+
+    private string? FlawOf(SessionToken token)
+    {
+        if (token.IsEmpty)
+            return null;
+        if (token.Group != group.Id.Value)
+            return $"The session token {token} is of group {token.Group}, and the query asks group {group.Id} ('{group.Name}').";
+        uint epoch = node.Identity.Epoch;
+        return token.Epoch == epoch
+            ? null
+            : $"The session token {token} is of epoch {token.Epoch}, and this node's is {epoch}: the cluster was restored or "
+                + "recovered by force, and what the session has seen may be gone. Begin a new session.";
+    }
+}

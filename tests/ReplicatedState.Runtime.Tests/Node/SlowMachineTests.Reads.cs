@@ -1,0 +1,102 @@
+using System.Buffers;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+// Reads that could run on their caller's thread, while the machine is in a long call.
+public sealed partial class SlowMachineTests
+{
+    [Theory]
+    [InlineData("apply")]
+    [InlineData("query")]
+    public async Task On_real_threads_reads_of_a_busy_machine_block_neither_their_callers_nor_the_shard(string blocked)
+    {
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        using var entered = new ManualResetEventSlim();
+        using var gate = new ManualResetEventSlim();
+        using ReplicatedNode node = NewNode(scheduler);
+        node.Start();
+        await Until(() => node.Status.Groups.Count(group => group.Role == RaftRole.Leader) == 3);
+        await AnsweredAsync(node, Call(RequestKind.Command, Tally.Emit("a")));
+        HookedTally.Hook = call =>
+        {
+            if (call != blocked)
+                return;
+            entered.Set();
+            Assert.True(gate.Wait(2 * Patience));
+        };
+        TestCall holder = blocked == "apply" ? Call(RequestKind.Command, Tally.Add("a", 1)) : Query(ReadConsistency.Local);
+        new Thread(() => node.Submit(holder)).Start();
+        Assert.True(entered.Wait(Patience));
+        var watch = new ArrayBufferWriter<byte>();
+        new EventRequest(Tally.TextEvent, EventPosition.First).Write(watch);
+        TestCall[] reads = [Query(ReadConsistency.Local), Query(ReadConsistency.Session), Call(RequestKind.Watch, [.. watch.WrittenSpan])];
+
+        await Task.Run(() => Array.ForEach(reads, node.Submit)).WaitAsync(Patience);
+        Assert.False(node.TryQuery(TestCluster.Machine, Tally.TotalOf("a"), out _, out _));
+        await AnsweredAsync(node, new TestCall { Kind = RequestKind.Command, Machine = Other, Payload = Payload.Of(Tally.Add("a", 1)) });
+
+        Assert.DoesNotContain(reads, static read => read.IsComplete);
+        gate.Set();
+        await Until(() => reads.All(static read => read.IsComplete));
+        Assert.All(reads, static read => Assert.Equal(ReplyStatus.Ok, read.Status));
+    }
+
+    [Fact]
+    public void Local_queries_move_to_the_worker_for_a_while_after_two_slow_ones_in_a_row()
+    {
+        TestCluster cluster = OneNode();
+        Run(cluster.Leader, cluster, ApplyCallsOfProbation);
+        int queryMs = 0;
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (queryMs * 1000));
+        Assert.All([10, 0, 10, 10], ms => Assert.True(Ask(ms).IsComplete));
+
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        TestCall waiting = Ask(0);
+        cluster.RunFor(200);
+        Assert.False(waiting.IsComplete);
+        cluster.Held.Release();
+        cluster.RunFor(1000);
+
+        Assert.Equal(ReplyStatus.Ok, waiting.Status);
+        Assert.True(Ask(0).IsComplete);
+
+        TestCall Ask(int ms)
+        {
+            queryMs = ms;
+            return cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
+        }
+    }
+
+    [Fact]
+    public void A_cancelled_query_is_released_while_its_machine_is_still_busy()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(200);
+        TestCall cancelled = cluster.Leader.Query(Tally.TotalOf("a")), kept = cluster.Leader.Query(Tally.TotalOf("a"));
+
+        cancelled.IsCancelled = true;
+        cluster.RunFor(200);
+
+        Assert.Equal((true, false), (cancelled.IsComplete, kept.IsComplete));
+    }
+
+    private static TestCall Call(RequestKind kind, byte[] payload, ReadConsistency consistency = default) =>
+        new() { Kind = kind, Machine = TestCluster.Machine, Consistency = consistency, Payload = Payload.Of(payload) };
+
+    private static TestCall Query(ReadConsistency consistency) => Call(RequestKind.Query, Tally.TotalOf("a"), consistency);
+
+    private static async Task AnsweredAsync(ReplicatedNode node, TestCall call)
+    {
+        node.Submit(call);
+        await Until(() => call.IsComplete);
+        Assert.Equal(ReplyStatus.Ok, call.Status);
+    }
+}
