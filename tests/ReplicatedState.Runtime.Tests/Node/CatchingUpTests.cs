@@ -39,6 +39,23 @@ public sealed class CatchingUpTests
     }
 
     [Fact]
+    public void A_backlog_keeps_its_age_until_all_of_it_is_applied()
+    {
+        Hear(MessageKind.Append, commit: 10, atMs: 900);
+        _replica.Look(applied: 0, nowMs: 1000);
+        Hear(MessageKind.Append, commit: 50, atMs: 1500);
+
+        for (ulong applied = 1; applied < 50; applied++)
+        {
+            _replica.Look(applied, nowMs: 1000 + (1000 * (long)applied));
+            Assert.InRange(_replica.BehindMs, 1000 * ((long)applied - 1), 1000 * (long)applied);
+        }
+
+        _replica.Look(applied: 50, nowMs: 51_000);
+        Assert.Equal(0, _replica.BehindMs);
+    }
+
+    [Fact]
     public void Heartbeats_that_overtake_the_first_entries_do_not_make_a_replica_caught_up()
     {
         for (long nowMs = 1000; nowMs < 9000; nowMs += 100)

@@ -5,7 +5,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>How far a replica is behind what its leader has committed, in entries and in time. Owned by the shard.</summary>
 /// <remarks>
 /// The goal is the commit index of one moment; the next goal is set when it has been applied. So the age of the goal says how long this
-/// replica needs to catch up, however heavy its commands are.
+/// replica needs to catch up, however heavy its commands are. The next goal may have been committed long before, so commit indexes are
+/// sampled too.
 /// </remarks>
 /// <param name="settleMs">How long the first messages of a leader don't count: a new leader's commit index may be out of date.</param>
 internal sealed class CatchingUp(long settleMs)
@@ -13,6 +14,13 @@ internal sealed class CatchingUp(long settleMs)
     /// <summary>A leader probes a member that has reconnected. Should it not, a replica waits only this long.</summary>
     private const long AppendAwaitedMsMax = 60_000;
 
+    private const long SampleMs = 1000;
+    private const int SamplesMax = 600;
+
+    /// <summary>Commit indexes that aren't applied yet, each with the time at which it was known.</summary>
+    private readonly Queue<(ulong Committed, long AtMs)> _unapplied = new(4);
+
+    private long _sampledAtMs;
     private long _firstHeardAtMs = long.MaxValue;
     private long _heardAtMs;
     private long _goalAtMs;
@@ -87,7 +95,18 @@ internal sealed class CatchingUp(long settleMs)
         }
 
         HasCaughtUp = (HasCaughtUp || applied >= _goal) && applied >= offered;
-        BehindMs = applied >= Committed ? 0 : nowMs - _goalAtMs;
+        long oldestMs = Math.Min(_goalAtMs, Sample(applied, nowMs));
+        BehindMs = applied >= Committed ? 0 : nowMs - oldestMs;
+    }
+
+    /// <summary>Samples the commit index, and returns the time of the oldest sample that isn't applied yet.</summary>
+    private long Sample(ulong applied, long nowMs)
+    {
+        while (_unapplied.TryPeek(out var first) && first.Committed <= applied)
+            _unapplied.Dequeue();
+        if (applied < Committed && nowMs - _sampledAtMs >= SampleMs && _unapplied.Count < SamplesMax)
+            _unapplied.Enqueue((Committed, _sampledAtMs = nowMs));
+        return _unapplied.TryPeek(out var oldest) ? oldest.AtMs : nowMs;
     }
 
     private void Note(ulong committed, long nowMs)
