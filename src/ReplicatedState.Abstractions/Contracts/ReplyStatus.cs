@@ -30,7 +30,7 @@ public enum ReplyStatus : byte
     /// <summary>Not executed by this attempt: the client has already acknowledged the reply to this sequence number.</summary>
     AlreadyAcknowledged = 8,
 
-    /// <summary>Not executed: the sequence number is too far above the acknowledged ones.</summary>
+    /// <summary>Not executed by this attempt: the session has too many unacknowledged commands, or bytes of replies.</summary>
     WindowExceeded = 9,
 
     /// <summary>Executed once, by an earlier attempt; the reply was too large to be kept.</summary>

@@ -9,7 +9,7 @@ namespace ReplicatedState.Client.Calls;
 /// <remarks>
 /// <see cref="ReplyStatus.SessionExpired"/>, <see cref="ReplyStatus.AlreadyAcknowledged"/> and <see cref="ReplyStatus.WindowExceeded"/>
 /// mean that <em>this attempt</em> was not executed. If no earlier attempt can have been executed either, the command gets another session.
-/// Otherwise its outcome is unknown, because a retry with another session could execute it twice.
+/// Otherwise that could execute it twice. It then waits for room in a full session; in the other cases its outcome is unknown.
 /// </remarks>
 internal sealed class CommandCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
 {
@@ -17,13 +17,14 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private RequestBuffer? _request;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
+    private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
     public override TimeSpan Lifetime { get; } = Min(environment.Options.CallTimeout, environment.Options.SessionTtl / 2);
 
     protected override PreferredEndpoint Preferred => route.Leader;
 
-    protected override LeaderWait LeaderWait => route.LeaderWait;
+    protected override RetryWait LeaderWait => route.LeaderWait;
 
     protected override CancelledCalls Cancelled => route.CancelledCommands;
 
@@ -64,27 +65,42 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         return isReady ? ValueTask.CompletedTask : TakeSlotAsync(cancellationToken);
     }
 
-    public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
-        new ClientRequest
-        {
-            Kind = ClientCallKind.Command,
-            Machine = route.Machine,
-            Session = _slot.Session?.Id ?? 0,
-            Sequence = _slot.Sequence,
-            AcknowledgedUpTo = _slot.Session?.AcknowledgedUpTo ?? 0,
-            IdempotencyKey = _key,
-            Caller = _caller,
-            TraceParent = TraceParent,
-            Payload = _request!.Written,
-            Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
-        },
-        cancellationToken);
+    public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
+    {
+        ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
+        _wasBehindOthers = _slot.Sequence > acknowledged + 1;
+        return endpoint.SendAsync(
+            new ClientRequest
+            {
+                Kind = ClientCallKind.Command,
+                Machine = route.Machine,
+                Session = _slot.Session?.Id ?? 0,
+                Sequence = _slot.Sequence,
+                AcknowledgedUpTo = acknowledged,
+                IdempotencyKey = _key,
+                Caller = _caller,
+                TraceParent = TraceParent,
+                Payload = _request!.Written,
+                Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
+            },
+            cancellationToken);
+    }
+
+    /// <summary>A full session only gains room when its first command ends, so that one doesn't sit out its delay.</summary>
+    public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken) =>
+        LacksRoom && _wasBehindOthers && !_slot.IsEmpty
+            ? new(route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
+            : base.WaitAsync(delay, cancellationToken);
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply)
     {
-        if (MayHaveExecuted || _slot.IsEmpty)
+        bool isFull = reply.Status == ReplyStatus.WindowExceeded;
+        if (_slot.IsEmpty || (MayHaveExecuted && !isFull))
             return AttemptOutcome.Failed(End(Refusal.ToException(reply)));
-        route.Sessions.Retire(_slot.Session!);
+        route.Sessions.Retire(_slot.Session!, isFull);
+        if (MayHaveExecuted && reply.Code != ReplyCodes.NeverExecuted)
+            return RetryLater();
+        MayHaveExecuted = false;
         route.Sessions.Return(_slot);
         _slot = default;
         return RetryAtOnce();

@@ -16,10 +16,10 @@ internal sealed class MachineRoute
         Nearest = new PreferredEndpoint(environment.Directory);
         Watched = new PreferredEndpoint(environment.Directory);
         LeaderSearch = new LeaderSearch(machine, Leader, environment.Directory);
-        LeaderWait = new LeaderWait(environment.Options.TimeProvider);
+        LeaderWait = new RetryWait(environment.Options.TimeProvider);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
-        Sessions = new SessionPool(OpenSessionAsync);
+        Sessions = new SessionPool(OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None));
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
     }
@@ -33,8 +33,8 @@ internal sealed class MachineRoute
     /// <summary>Finds another leader while the known one is silent.</summary>
     public LeaderSearch LeaderSearch { get; }
 
-    /// <summary>Where calls wait for a leader between their attempts.</summary>
-    public LeaderWait LeaderWait { get; }
+    /// <summary>Where calls wait for a leader between their attempts. It ends when a command has reached one.</summary>
+    public RetryWait LeaderWait { get; }
 
     /// <summary>The node for queries that any node may answer from its own state.</summary>
     public PreferredEndpoint Nearest { get; }
@@ -64,11 +64,14 @@ internal sealed class MachineRoute
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)
     {
         foreach (ulong session in Sessions.TakeAll())
-        {
-            var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
-            AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
-            outcome.Reply.Body.Dispose();
-        }
+            await CloseSessionAsync(session, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task CloseSessionAsync(ulong session, CancellationToken cancellationToken)
+    {
+        var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
+        AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
+        outcome.Reply.Body.Dispose();
     }
 
     private async Task<ulong> OpenSessionAsync()

@@ -32,7 +32,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     protected override PreferredEndpoint Preferred =>
         _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease ? route.Leader : route.Nearest;
 
-    protected override LeaderWait LeaderWait => route.LeaderWait;
+    protected override RetryWait LeaderWait => route.LeaderWait;
 
     protected override CancelledCalls Cancelled => route.CancelledQueries(_consistency.Level);
 

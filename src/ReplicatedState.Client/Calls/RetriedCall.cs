@@ -35,7 +35,10 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public TimeSpan Remaining => Lifetime - Environment.Options.TimeProvider.GetElapsedTime(_startedAt);
 
     /// <summary>True if an earlier attempt may have been executed, or may still be executed.</summary>
-    protected bool MayHaveExecuted { get; private set; }
+    protected bool MayHaveExecuted { get; set; }
+
+    /// <summary>True if the last attempt was refused for lack of room, which may be that of its session.</summary>
+    protected bool LacksRoom { get; private set; }
 
     /// <summary>The node that returned the result; null before.</summary>
     public IClientEndpoint? AnsweredBy { get; private set; }
@@ -53,7 +56,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     protected abstract PreferredEndpoint Preferred { get; }
 
     /// <summary>Where the call waits while it finds no leader; null if it needs none.</summary>
-    protected virtual LeaderWait? LeaderWait => null;
+    protected virtual RetryWait? LeaderWait => null;
 
     /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
     protected virtual CancelledCalls? Cancelled => null;
@@ -86,7 +89,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     }
 
     /// <summary>Waits for the next attempt. Only one wait ends early: a call that fails where others succeed has to back off.</summary>
-    public async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
+    public virtual async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
         if (delay > TimeSpan.Zero && _lacksLeader && !_wasWoken && LeaderWait is { } wait)
             _wasWoken = await wait.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
@@ -126,6 +129,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>Retries at once, with the same preferred node.</summary>
     protected AttemptOutcome RetryAtOnce() => Retry(_schedule.Redirected(Environment.Directory.Count));
 
+    /// <summary>Retries after a delay, with the same preferred node.</summary>
+    protected AttemptOutcome RetryLater() => Retry(_schedule.AfterDelay());
+
     /// <summary>
     /// Schedules another attempt. Fails if no retry is left, or if only one node can answer and the call's lifetime ends before the
     /// attempt.
@@ -149,6 +155,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         int nodes = Environment.Directory.Count;
         _lacksLeader = reply.Delivery != Delivery.Answered
             || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
+        LacksRoom = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.Overloaded or ReplyStatus.WindowExceeded };
         if (reply.Delivery != Delivery.Answered)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
@@ -191,23 +198,23 @@ internal abstract class RetriedCall(CallEnvironment environment)
             case ReplyStatus.NoLeader:
             case ReplyStatus.StaleRead:
                 Preferred.Leave(endpoint);
-                return Retry(_schedule.AfterDelay());
+                return RetryLater();
 
             case ReplyStatus.Overloaded:
                 // A full queue usually drains quickly. A node that stays overloaded may have lost its leadership because of it.
                 if (_overloaded++ > 0)
                     Preferred.Leave(endpoint);
-                return Retry(_schedule.AfterDelay());
+                return RetryLater();
 
             case ReplyStatus.DeadlineExceeded:
                 // The node didn't get to the call, for example because it lags behind. Another one may.
                 Preferred.Leave(endpoint);
-                return Retry(_schedule.AfterDelay());
+                return RetryLater();
 
             case ReplyStatus.OutcomeUnknown:
                 MayHaveExecuted = true;
                 _lastFailure = (endpoint.Address, reply.Message);
-                return Retry(_schedule.AfterDelay());
+                return RetryLater();
 
             case ReplyStatus.SessionExpired:
             case ReplyStatus.AlreadyAcknowledged:

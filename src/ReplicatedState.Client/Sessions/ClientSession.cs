@@ -1,3 +1,5 @@
+using ReplicatedState.Client.Calls;
+
 namespace ReplicatedState.Client.Sessions;
 
 /// <summary>
@@ -14,6 +16,7 @@ internal sealed class ClientSession(ulong id)
     public const int Window = 4096;
 
     private readonly ulong[] _finished = new ulong[Window / 64];
+    private Dictionary<ulong, RetryWait>? _waits;
     private ulong _last;
     private ulong _acknowledgedUpTo;
 
@@ -27,6 +30,9 @@ internal sealed class ClientSession(ulong id)
     /// True if no more sequence numbers may be assigned: the group doesn't know the session, or the session's window is full in the group.
     /// </summary>
     public bool IsRetired { get; set; }
+
+    /// <summary>True if the group found the session full. It keeps the replies until the session is closed or expires.</summary>
+    public bool WasFull { get; set; }
 
     /// <summary>True if the session must not be sent again, even with a retry. May be read without the lock.</summary>
     public bool IsAbandoned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -59,7 +65,13 @@ internal sealed class ClientSession(ulong id)
         }
 
         Volatile.Write(ref _acknowledgedUpTo, acknowledged);
+        _waits?.Remove(sequence);
+        if (_waits is not null && _waits.Remove(acknowledged + 1, out RetryWait? next))
+            next.End();
     }
+
+    /// <summary>Has a wait ended when all earlier sequence numbers are finished.</summary>
+    public void EndWhenFirst(ulong sequence, RetryWait wait) => (_waits ??= [])[sequence] = wait;
 
     private static int Word(ulong sequence) => (int)(sequence % Window / 64);
 

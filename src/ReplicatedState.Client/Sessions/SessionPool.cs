@@ -1,3 +1,4 @@
+using ReplicatedState.Client.Calls;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Sessions;
@@ -7,7 +8,8 @@ namespace ReplicatedState.Client.Sessions;
 /// the existing ones are full.
 /// </summary>
 /// <param name="open">Opens a session with the group and returns its id.</param>
-internal sealed class SessionPool(Func<Task<ulong>> open)
+/// <param name="close">Begins to close a session that is used no more.</param>
+internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
 {
     private const int SessionsMax = 64;
     private readonly Lock _gate = new();
@@ -40,7 +42,14 @@ internal sealed class SessionPool(Func<Task<ulong>> open)
         {
             if (TryTake(out SessionSlot slot))
                 return slot;
-            await Opening().WaitAsync(cancellationToken).ConfigureAwait(false);
+
+            // Of several awaiters of one task, all but the first continue on the thread pool. A simulation must keep them on its thread.
+            Task own = Opening().ContinueWith(
+                static opening => opening.GetAwaiter().GetResult(),
+                cancellationToken,
+                TaskContinuationOptions.ExecuteSynchronously,
+                TaskScheduler.Default);
+            await own.ConfigureAwait(false);
         }
     }
 
@@ -52,16 +61,31 @@ internal sealed class SessionPool(Func<Task<ulong>> open)
         lock (_gate)
         {
             session.Finish(slot.Sequence);
-            if (session.IsRetired && session.IsIdle)
-                _sessions.Remove(session);
+            if (!session.IsRetired || !session.IsIdle || !_sessions.Remove(session) || !session.WasFull)
+                return;
+        }
+
+        using (DetachedFlow.Enter())
+            close(session.Id);
+    }
+
+    /// <summary>Waits until all earlier commands of the slot's session have ended, but no longer than a delay.</summary>
+    public Task WaitUntilFirstAsync(SessionSlot slot, RetryWait wait, TimeSpan delay, CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (slot.Sequence == slot.Session!.AcknowledgedUpTo + 1)
+                return Task.CompletedTask;
+            slot.Session.EndWhenFirst(slot.Sequence, wait);
+            return wait.WaitAsync(delay, cancellationToken);
         }
     }
 
-    /// <summary>Excludes a session from further calls, after the group refused it for a first attempt.</summary>
-    public void Retire(ClientSession session)
+    /// <summary>Excludes a session from further calls, after the group refused it.</summary>
+    public void Retire(ClientSession session, bool isFull)
     {
         lock (_gate)
-            session.IsRetired = true;
+            (session.IsRetired, session.WasFull) = (true, isFull);
     }
 
     /// <summary>Retires all sessions and returns their ids, so that they can be closed.</summary>

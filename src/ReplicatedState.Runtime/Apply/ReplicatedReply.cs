@@ -19,6 +19,9 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
     /// <summary>For a retry: the entry that executed the command; none if this entry did, or if the position isn't remembered.</summary>
     public LogPosition Place { get; init; }
 
+    /// <summary>For a full session: whether it can never execute the command. This follows from the state, and isn't hashed.</summary>
+    public bool IsFinal { get; init; }
+
     /// <summary>Writes the bytes of a rejection.</summary>
     public static void WriteRejection(IBufferWriter<byte> into, string code, string message)
     {
@@ -87,6 +90,7 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
                 message = "The client said before that it has the answer to this sequence.";
                 break;
             case ReplyStatus.WindowExceeded:
+                code = IsFinal ? ReplyCodes.NeverExecuted : null;
                 message = "The session has too many sequences, or too many bytes of replies, above what its client acknowledged.";
                 break;
             case ReplyStatus.ReplyUnavailable:

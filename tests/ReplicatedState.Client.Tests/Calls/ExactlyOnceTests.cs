@@ -57,7 +57,6 @@ public sealed class ExactlyOnceTests
     [Theory]
     [InlineData(ReplyStatus.SessionExpired)]
     [InlineData(ReplyStatus.AlreadyAcknowledged)]
-    [InlineData(ReplyStatus.WindowExceeded)]
     public async Task A_session_that_expires_after_a_lost_attempt_leaves_the_outcome_unknown(ReplyStatus refusal)
     {
         int attempts = 0;

@@ -62,6 +62,20 @@ public sealed class SessionCapsTests
     }
 
     [Fact]
+    public void Only_the_refusal_of_the_first_unacknowledged_sequence_is_final()
+    {
+        var replica = new Replica(new SessionLimits { SessionReplyBytesMax = 3000 });
+        ulong session = replica.OpenSession();
+        replica.Call(session, 2, Tally.Fill(3000));
+
+        Assert.Null(replica.Call(session, 3, Tally.Add("a", 1)).Code);
+        Assert.Equal("never_executed", replica.Call(session, 1, Tally.Add("a", 1)).Code);
+
+        Assert.Equal(ReplyStatus.Ok, replica.Call(session, 3, Tally.Add("a", 1), acknowledgedUpTo: 2).Status);
+        Assert.Equal(ReplyStatus.AlreadyAcknowledged, replica.Call(session, 1, Tally.Add("a", 1)).Status);
+    }
+
+    [Fact]
     public void A_session_with_too_many_unacknowledged_reply_bytes_executes_no_new_command()
     {
         var replica = new Replica(new SessionLimits { SessionReplyBytesMax = 3000 });

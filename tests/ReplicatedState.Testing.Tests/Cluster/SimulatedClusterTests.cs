@@ -28,6 +28,17 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
+    public async Task Commands_that_wait_for_one_session_to_open_stay_in_the_simulation()
+    {
+        SimulatedCluster<Printer> cluster = SimulatedCluster.Of<Printer>()
+            .Faults(Faults.None)
+            .Clients(1, async (IPrinterClient printer, SimulatedCall call) => await Task.WhenAll(
+                Enumerable.Range(0, call.Number == 1 ? 16 : 1).Select(_ => printer.PrintAsync().AsTask())));
+
+        Assert.Equal(await cluster.RunAsync(1), await cluster.RunAsync(1));
+    }
+
+    [Fact]
     public async Task Without_faults_no_call_is_refused()
     {
         ClusterRun run = await Coins(Faults.None).Nodes(5).RunAsync(3);

@@ -151,7 +151,11 @@ internal sealed partial class CallHistory
         }
 
         if (session.KeptBytes >= Limits.SessionReplyBytesMax)
-            return Refuse(ReplyStatus.WindowExceeded, out answer);
+        {
+            answer = new ReplicatedReply(ReplyStatus.WindowExceeded, default) { IsFinal = call.Sequence - 1 == session.AcknowledgedUpTo };
+            return CallDecision.Answer;
+        }
+
         answer = default;
         return CallDecision.Execute;
     }

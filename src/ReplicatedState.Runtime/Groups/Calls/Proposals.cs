@@ -114,8 +114,10 @@ internal sealed class Proposals(
     }
 
     /// <summary>Whether the command's session has too many calls under way. Apply would refuse the command, so it gets no entry.</summary>
+    /// <remarks>The first unacknowledged command gets one: it can't wait for earlier ones, and needs apply's final refusal.</remarks>
     private bool IsWindowFull(NodeRequest request) =>
         request.Session != 0
+        && request.Sequence - 1 != request.AcknowledgedUpTo
         && request.Kind == RequestKind.Command
         && machine.Machine is { } current
         && current.IsWindowFull(request.Session, request.Sequence, request.AcknowledgedUpTo);

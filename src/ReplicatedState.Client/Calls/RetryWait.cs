@@ -1,10 +1,9 @@
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>
-/// The delay of calls that found no leader. It ends early when another call has reached one, because the delays have grown to a second by
-/// the end of an election. Safe for concurrent use.
+/// The delay before a retry. It ends early when its cause has passed, because the delays soon grow to seconds. Safe for concurrent use.
 /// </summary>
-internal sealed class LeaderWait(TimeProvider time)
+internal sealed class RetryWait(TimeProvider time)
 {
     private TaskCompletionSource? _reached;
 
@@ -19,7 +18,7 @@ internal sealed class LeaderWait(TimeProvider time)
         return reached.IsCompleted;
     }
 
-    /// <summary>A leader has executed a command. The waiting calls go on from a timer, so that they don't delay its caller.</summary>
+    /// <summary>Ends the waits. Their calls go on from a timer, so that they don't delay the call that has ended them.</summary>
     public void End()
     {
         if (_reached is not null && Interlocked.Exchange(ref _reached, null) is { } reached)

@@ -1,0 +1,11 @@
+namespace ReplicatedState;
+
+/// <summary>Codes that refine a <see cref="ReplyStatus"/>. They are on the wire; earlier releases neither send nor read them.</summary>
+internal static class ReplyCodes
+{
+    /// <summary>
+    /// <see cref="ReplyStatus.WindowExceeded"/> for a session's first unacknowledged sequence number. Only acknowledging that number frees
+    /// the session, and that also bars it. So no attempt was or will be executed, and the command may go to another session.
+    /// </summary>
+    public const string NeverExecuted = "never_executed";
+}
