@@ -119,8 +119,8 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     public async Task OpenAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
     {
         Metadata sent = ClientProtocol.Accept(_resultSizeMax);
-        await security.AddCredentialsAsync(sent, cancellationToken).ConfigureAwait(false);
         using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopped);
+        await security.AddCredentialsAsync(sent, opening.Token).ConfigureAwait(false);
         Attach(await dialler.OpenAsync(ClientProtocol.Call, sent, greeting: null, opening.Token).ConfigureAwait(false));
     }
 

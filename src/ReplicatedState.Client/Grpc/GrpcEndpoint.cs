@@ -211,10 +211,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 (endpoint: this, stream, _dialler),
                 CancellationToken.None).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException)
+        catch (Exception e)
         {
+            // Every failure has to end the stream, which would queue calls for ever. One of this process says nothing about the node.
             string reason = ConnectionFailure.Reason(e);
-            if (stream.Moves == _cluster.Moves)
+            bool isMissed = e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException;
+            if (isMissed && stream.Moves == _cluster.Moves)
                 _cluster.OnMissed(Address);
             stream.End(reason);
             LogNotOpened(_logger, Address, reason);

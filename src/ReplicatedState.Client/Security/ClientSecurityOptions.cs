@@ -48,7 +48,8 @@ public sealed class ClientSecurityOptions
     public string ApiKey { get; set => field = value ?? ""; } = "";
 
     /// <summary>
-    /// Returns the current bearer token, for tokens that expire. Called for every connection, and replaces <see cref="ApiKey"/>.
+    /// Returns the current bearer token, for tokens that expire. Called for every connection, and replaces <see cref="ApiKey"/>. If it
+    /// throws, or outlasts <see cref="ReplicatedStateClientOptions.ConnectTimeout"/>, the connection fails and the calls are retried.
     /// </summary>
     public Func<CancellationToken, ValueTask<string>>? TokenProvider { get; set; }
 
@@ -61,13 +62,28 @@ public sealed class ClientSecurityOptions
     /// <summary>Adds the credentials to the headers of a stream.</summary>
     internal async ValueTask AddCredentialsAsync(Metadata headers, CancellationToken cancellationToken)
     {
-        string token = TokenProvider is null ? ApiKey : await TokenProvider(cancellationToken).ConfigureAwait(false);
-        if (token.Length > 0)
-            headers.Add("authorization", $"Bearer {token}");
+        string token = TokenProvider is { } provider ? await AskAsync(provider, cancellationToken).ConfigureAwait(false) : ApiKey;
+        if (!string.IsNullOrWhiteSpace(token))
+            headers.Add("authorization", $"Bearer {token.Trim()}"); // a token from a file often ends with a line break
         if (NodeProof?.Invoke() is { } proof)
             headers.Add(proof.Key, proof.Value);
     }
 
     /// <summary>The certificate files.</summary>
     internal CertificateFiles Files => new(CertFile, KeyFile, KeyPassword, CaFile);
+
+    /// <summary>The provider's own exception isn't passed on, because its network errors would be taken for the node's.</summary>
+    private static async Task<string> AskAsync(Func<CancellationToken, ValueTask<string>> provider, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await provider(cancellationToken).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            throw new InvalidOperationException(cancellationToken.IsCancellationRequested
+                ? "Security.TokenProvider returned no token within ConnectTimeout"
+                : $"Security.TokenProvider threw {e.GetType().Name}: {e.Message}");
+        }
+    }
 }

@@ -54,6 +54,15 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
     }
 
     [Fact]
+    public async Task A_client_sends_its_providers_token_or_its_key_without_the_line_break_of_a_file()
+    {
+        await using SecureCluster cluster = await StartAsync(1, Protect);
+        Assert.Equal("billing: hello", await cluster.WriteAsync(0, static client => client.ApiKey = $"{OperatorKey}\n"));
+        Assert.Equal("billing: hello", await cluster.WriteAsync(0, static client =>
+            (client.ApiKey, client.TokenProvider) = (ViewerKey, static _ => new($"{OperatorKey}\r\n"))));
+    }
+
+    [Fact]
     public async Task A_client_is_refused_without_a_key_and_with_too_low_a_role()
     {
         await using SecureCluster cluster = await StartAsync(1, Protect);
