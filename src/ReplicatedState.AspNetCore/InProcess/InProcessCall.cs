@@ -14,6 +14,7 @@ internal sealed class InProcessCall : NodeRequest
     private const int OwnBytes = 512;
     private static readonly object Answered = new();
     private static readonly object Cancelled = new();
+    private static readonly EndpointReply NoMemory = EndpointReply.Lost("the process has no memory for the reply");
     private readonly PayloadSlab _own = new(new byte[OwnBytes]);
     private EndpointReply _reply;
 
@@ -37,7 +38,15 @@ internal sealed class InProcessCall : NodeRequest
     /// <inheritdoc/>
     public override void Complete(in NodeReply reply)
     {
-        _reply = Copy(reply);
+        try
+        {
+            _reply = Copy(reply);
+        }
+        catch (OutOfMemoryException)
+        {
+            _reply = NoMemory; // nothing else would end the call
+        }
+
         object? waiter = Interlocked.Exchange(ref _waiter, Answered);
         if (waiter is PendingReply pending)
             pending.Settle(TakeReply());

@@ -228,12 +228,13 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     private ulong Append(in ClientRequest request)
     {
-        ulong id = ++_lastId;
+        // The id is used up only when the call has its memory. After a gap in the ids, a call that was sent could end as not sent.
+        ulong id = _lastId + 1;
         int size = ClientRequestCodec.Measure(id, request);
         var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
         writer.Frame(ClientProtocol.BatchItem, size);
         ClientRequestCodec.Write(ref writer, id, request);
-        return id;
+        return _lastId = id;
     }
 
     private async Task WriteAsync(IDialledStream writer)
@@ -274,7 +275,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
                 }
             }
         }
-        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        catch (Exception e)
         {
             // A write can notice the end of a connection before gRPC does, and then reports it as an HTTP error. The reading side notices
             // the same end and leaves its loop by itself, with the node's message. A write to a call that is over lacks that message.
@@ -318,6 +319,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             ClientReplyFields fields = ClientReplyFields.Parse(batch.Bytes());
             if (!fields.Members.IsEmpty)
                 _onMembers?.Invoke(Encoding.UTF8.GetString(fields.Members));
+
+            // The copy can fail for lack of memory. That ends the stream, and with it only the calls that are still pending.
+            EndpointReply reply = fields.ToReply();
             PendingReply? pending;
             lock (_gate)
             {
@@ -325,14 +329,15 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
                 RestartSilence();
             }
 
-            if ((ReplyStatus)fields.Status
-                is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
+            if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
                 _isNodeUnavailable = true;
-            else if (!fields.LeaderAddress.IsEmpty && (ReplyStatus)fields.Status == ReplyStatus.NotLeader)
-                _isMisdirected |= Encoding.UTF8.GetString(fields.LeaderAddress).Equals(Address, StringComparison.OrdinalIgnoreCase);
+            else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })
+                _isMisdirected |= leader.Equals(Address, StringComparison.OrdinalIgnoreCase);
 
-            // Null if the caller cancelled the call or the attempt timed out.
-            pending?.Settle(fields.ToReply());
+            if (pending is null)
+                reply.Body.Dispose(); // the caller cancelled the call, or the attempt timed out
+            else
+                pending.Settle(reply);
         }
     }
 }

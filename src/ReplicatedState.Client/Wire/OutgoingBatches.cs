@@ -18,7 +18,6 @@ internal sealed class OutgoingBatches(int messageSizeTarget)
     /// <summary>Reserves space for the next item. An item is never split between two messages.</summary>
     public Span<byte> Append(int size)
     {
-        QueuedBytes += size;
         if (_open is not null && _open.Length + size > messageSizeTarget)
         {
             _full.Enqueue(_open);
@@ -29,6 +28,7 @@ internal sealed class OutgoingBatches(int messageSizeTarget)
             _open = WireMessage.Rent(Math.Max(size, FirstCapacity));
         else if (_open.Room < size)
             Grow(size);
+        QueuedBytes += size; // only here, because the lines above can fail for lack of memory
         return _open!.Append(size);
     }
 

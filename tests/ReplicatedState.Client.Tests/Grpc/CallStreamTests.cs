@@ -1,3 +1,4 @@
+using System.Buffers;
 using Grpc.Core;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
@@ -33,8 +34,52 @@ public sealed class CallStreamTests
         Assert.Equal(Delivery.NotSent, (await second).Delivery);
     }
 
+    [Fact]
+    public async Task A_write_that_lacks_memory_ends_the_stream()
+    {
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        stream.Attach(new BreakingStream(new InsufficientMemoryException()));
+        Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+
+        await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(Delivery.Lost, (await reply).Delivery);
+    }
+
+    [Fact]
+    public async Task After_a_call_got_no_memory_the_next_one_is_accepted_and_counts_as_sent()
+    {
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var huge = new HugePayload();
+        var tooLarge = new ClientRequest { Kind = ClientCallKind.Command, Payload = huge.Memory };
+        stream.Attach(new BreakingStream());
+        Assert.Throws<OutOfMemoryException>(() => stream.TrySend(tooLarge, CancellationToken.None, out _));
+        Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+        Assert.False(reply.IsCompleted);
+
+        await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(Delivery.Lost, (await reply).Delivery);
+    }
+
+    /// <summary>Has only a length, with which a message is larger than any array.</summary>
+    private sealed class HugePayload : MemoryManager<byte>
+    {
+        public override Memory<byte> Memory => CreateMemory(Array.MaxLength - WireMessage.Headroom);
+
+        public override Span<byte> GetSpan() => throw new NotSupportedException();
+
+        public override MemoryHandle Pin(int elementIndex = 0) => throw new NotSupportedException();
+
+        public override void Unpin() => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+        }
+    }
+
     /// <summary>Accepts a stream, fails the first write and then ends the responses.</summary>
-    private sealed class BreakingStream : IDialledStream
+    private sealed class BreakingStream(Exception? failure = null) : IDialledStream
     {
         private readonly TaskCompletionSource<bool> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -45,7 +90,7 @@ public sealed class CallStreamTests
         public IReadOnlyList<string>? CertificateNames => null;
 
         public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation) =>
-            throw new HttpRequestException("The request was aborted.");
+            throw failure ?? new HttpRequestException("The request was aborted.");
 
         public Task CompleteAsync() => Task.CompletedTask;
 
