@@ -112,10 +112,13 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     /// </summary>
     private void OnSilence(IRemoteEndpoint endpoint)
     {
-        foreach ((MachineRoute route, _) in _machines.Values)
-        {
-            if (ReferenceEquals(route.Leader.Current, endpoint))
-                _ = route.LeaderSearch.RunAsync(endpoint);
-        }
+        MachineRoute[] routes = [.. _machines.Values.Select(static entry => entry.Route)];
+        MachineRoute[] waiting = Array.FindAll(routes, route => route.Leader.Current == endpoint);
+
+        // A follower may be silent because a query is slow. If it doesn't even accept the connection, its readers needn't wait.
+        if (waiting.Length == 0 && endpoint.IsConnecting)
+            waiting = Array.FindAll(routes, route => route.Nearest.Current == endpoint);
+        foreach (MachineRoute route in waiting)
+            _ = route.LeaderSearch.RunAsync(endpoint);
     }
 }

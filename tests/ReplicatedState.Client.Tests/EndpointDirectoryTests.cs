@@ -38,6 +38,8 @@ public sealed class EndpointDirectoryTests
 
         public Action? OnMove { get; set; }
 
+        public bool IsConnecting => false;
+
         public void EndCalls(string reason)
         {
         }

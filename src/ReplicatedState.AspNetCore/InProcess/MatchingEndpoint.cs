@@ -31,6 +31,9 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     }
 
     /// <inheritdoc/>
+    public bool IsConnecting => _remote is { IsConnecting: true };
+
+    /// <inheritdoc/>
     public string Address => endpoint.Address;
 
     /// <inheritdoc/>

@@ -15,7 +15,7 @@ internal sealed class MachineRoute
         Leader = new PreferredEndpoint(environment.Directory);
         Nearest = new PreferredEndpoint(environment.Directory);
         Watched = new PreferredEndpoint(environment.Directory);
-        LeaderSearch = new LeaderSearch(machine, Leader, environment.Directory);
+        LeaderSearch = new LeaderSearch(machine, Leader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];

@@ -55,6 +55,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>True if the stream has ended and accepts no more calls.</summary>
     public bool IsClosed => _endReason is not null;
 
+    /// <summary>True until the node has accepted the stream, or it has ended.</summary>
+    public bool IsOpening => Volatile.Read(ref _call) is null && !IsClosed;
+
     /// <summary>Why the stream has ended; null before.</summary>
     public string? EndReason => _endReason;
 

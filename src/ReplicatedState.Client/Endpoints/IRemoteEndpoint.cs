@@ -15,6 +15,9 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Called when the client moves to another cluster, before a call can reach it.</summary>
     Action? OnMove { set; }
 
+    /// <summary>Whether calls wait for a connection that the node hasn't accepted yet.</summary>
+    bool IsConnecting { get; }
+
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>
     void EndCalls(string reason);
 }

@@ -84,6 +84,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <inheritdoc/>
+    bool IRemoteEndpoint.IsConnecting => Volatile.Read(ref _stream) is { IsOpening: true };
+
+    /// <inheritdoc/>
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

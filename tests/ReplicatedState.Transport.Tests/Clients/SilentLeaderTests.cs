@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Requests;
@@ -46,6 +48,48 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Equal("done", Encoding.UTF8.GetString(reply.Bytes.Span));
     }
 
+    [Fact]
+    public async Task A_read_that_any_node_may_answer_does_not_wait_for_a_frozen_nodes_connection()
+    {
+        // The system completes a frozen process's connections, and nothing answers on them.
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        await using NodeHost leader = await StartAsync(ScriptedNode.Echo());
+        await using NodeHost stale = await StartAsync(new ScriptedNode(
+            static (_, request) => ScriptedNode.Answer(request, ReplyStatus.StaleRead)));
+        await using ReplicatedStateClient client = ClientOf(stale.Address, frozen.LocalEndpoint.ToString()!, leader.Address);
+
+        ReadConsistency recent = ReadConsistency.BoundedStaleness(TimeSpan.FromSeconds(1));
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of("x"), recent, default).AsTask().WaitAsync(Wait.Limit);
+
+        Assert.Equal("x", Encoding.UTF8.GetString(reply.Bytes.Span));
+    }
+
+    [Fact]
+    public async Task A_slow_read_at_a_connected_follower_is_waited_for()
+    {
+        ScriptedNode other = ScriptedNode.Echo();
+        await using NodeHost leader = await StartAsync(other);
+        var slow = new ScriptedNode((node, request) =>
+        {
+            if (request.Kind == RequestKind.Query)
+                node.Kept.Enqueue(request);
+            else
+                NamingLeader(leader.Address).Submit(request);
+        });
+        await using NodeHost follower = await StartAsync(slow);
+        await using ReplicatedStateClient client = ClientOf(follower.Address, leader.Address);
+        (await client.Machine().CommandAsync(Call.Of("finds the leader"), default)).Dispose();
+
+        Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), ReadConsistency.Local, default).AsTask();
+        await Wait.UntilAsync(() => !slow.Kept.IsEmpty, "the follower has the query");
+        await Task.Delay(TimeSpan.FromSeconds(2)); // twice the silence after which a client looks for another node
+        ScriptedNode.Answer(Assert.Single(slow.Kept), body: "done"u8.ToArray());
+
+        using ReplyBuffer reply = await call;
+        Assert.Equal("done", Encoding.UTF8.GetString(reply.Bytes.Span));
+    }
+
     private static ScriptedNode NamingLeader(string address) => new((_, request) =>
     {
         request.Payload.Release();
@@ -59,7 +103,9 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
         {
             Machine = "bank",
             CallTimeout = TimeSpan.FromMinutes(5),
-            AttemptTimeout = TimeSpan.FromMinutes(5)
+            AttemptTimeout = TimeSpan.FromMinutes(5),
+            ConnectTimeout = TimeSpan.FromMinutes(5),
+            KeepAliveTimeout = TimeSpan.FromMinutes(5),
         };
         foreach (string address in addresses)
             options.Endpoints.Add(address);
