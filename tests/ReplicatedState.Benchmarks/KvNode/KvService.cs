@@ -12,10 +12,14 @@ internal abstract class KvService : Kv.KvBase
 {
     private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
 
+    /// <summary>A host watches its content root. The default, the current directory, may hold the log and report every write.</summary>
+    public static WebApplicationBuilder CreateBuilder() =>
+        WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+
     /// <summary>Starts a server. The load generator speaks HTTP/2 without TLS, which needs a port of its own.</summary>
     public async Task<WebApplication> ListenAsync(int port)
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        WebApplicationBuilder builder = CreateBuilder();
         builder.Logging.ClearProviders(); // with any logger, ASP.NET Core gives every request an activity and a scope
         builder.WebHost.ConfigureKestrel(kestrel =>
         {

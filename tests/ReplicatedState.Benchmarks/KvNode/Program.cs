@@ -15,7 +15,7 @@ int raftPort = int.Parse(args[1], CultureInfo.InvariantCulture);
 int kvPort = int.Parse(args[2], CultureInfo.InvariantCulture);
 int nodes = int.Parse(args[3], CultureInfo.InvariantCulture);
 
-WebApplicationBuilder nodeBuilder = WebApplication.CreateSlimBuilder();
+WebApplicationBuilder nodeBuilder = KvService.CreateBuilder();
 nodeBuilder.Logging.SetMinimumLevel(LogLevel.Warning);
 nodeBuilder.Configuration["consensus:peers"] = string.Join(',', Enumerable.Range(0, nodes).Select(i => $"n{i}=127.0.0.1:{raftPort + i}"));
 nodeBuilder.AddReplicatedState(consensus =>
