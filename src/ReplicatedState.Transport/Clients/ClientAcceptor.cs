@@ -32,7 +32,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
         // were lost.
         await stream.WriteHeadersAsync(headers).ConfigureAwait(false);
-        Task writing = replies.RunAsync(stream, ending.Token);
+        Task writing = WriteAsync(replies, stream, ending);
         try
         {
             var calls = new CallReceiver(node, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
@@ -56,6 +56,20 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             replies.End();
             await ending.CancelAsync().ConfigureAwait(false);
             await writing.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A failure of this process, such as a lack of memory, has to end the reading too, or no call would get a reply.</summary>
+    private static async Task WriteAsync(ReplyStream replies, IAcceptedStream stream, CancellationTokenSource ending)
+    {
+        try
+        {
+            await replies.RunAsync(stream, ending.Token).ConfigureAwait(false);
+        }
+        catch
+        {
+            await ending.CancelAsync().ConfigureAwait(false);
+            throw;
         }
     }
 

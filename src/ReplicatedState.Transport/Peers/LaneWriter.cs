@@ -44,9 +44,11 @@ internal sealed class LaneWriter(Lane lane, LaneQueue queue, TransportSettings o
                 await stream.CompleteAsync().ConfigureAwait(false);
             return null;
         }
-        catch (Exception e) when (ConnectionFailure.IsOne(e))
+        catch (Exception e)
         {
-            // A write can notice the end of a connection before gRPC does, and then throws an HTTP exception.
+            // The reading side notices a broken connection too, but no failure of this process, such as a lack of memory.
+            if (!ConnectionFailure.IsOne(e))
+                stream.Dispose();
             message.Clear();
             return ConnectionFailure.Reason(e);
         }
