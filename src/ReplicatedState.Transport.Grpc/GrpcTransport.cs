@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Transport.Grpc;
@@ -21,7 +22,7 @@ public sealed class GrpcTransport : ITransport
     {
         options.Value.Validate();
         Options = options.Value;
-        Shared = new NodeTransport(Options.ToSettings(time ?? TimeProvider.System), logger);
+        Shared = new NodeTransport(Options.ToSettings(time ?? TimeProvider.System), new TolerantLogger(logger));
     }
 
     /// <summary>The options.</summary>

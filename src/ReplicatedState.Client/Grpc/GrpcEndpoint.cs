@@ -56,9 +56,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _resultSizeMax = options.MaxMessageSize;
         _security = options.Security;
         _connectionMaxAge = options.ConnectionMaxAge;
-        _logger = logger;
+        _logger = new TolerantLogger(logger);
         _connections = options.Connections;
-        _dialler = new NodeDialler(address, _connections, logger);
+        _dialler = new NodeDialler(address, _connections, _logger);
         _opening = CreateOpening(options);
     }
 

@@ -135,6 +135,21 @@ public sealed class CallTests
     }
 
     [Fact]
+    public void A_logger_that_throws_at_a_failed_command_stops_no_node()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        int lines = node.Log.Count("");
+        node.Log.Throws = true;
+
+        TestCall[] calls = [node.Command(Tally.Throw("thing")), node.Command(Tally.Reject("no", "not today"))];
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+
+        Assert.Equal([ReplyStatus.Failed, ReplyStatus.Rejected], calls.Select(static call => call.Status));
+        Assert.True(node.Log.Count("") > lines);
+    }
+
+    [Fact]
     public void A_command_that_halts_the_machine_ends_its_callers_and_the_group_still_votes()
     {
         TestCluster cluster = TestCluster.Formed(3);

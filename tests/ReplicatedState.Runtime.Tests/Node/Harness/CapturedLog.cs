@@ -7,6 +7,9 @@ internal sealed class CapturedLog : ILoggerFactory, ILogger
 {
     private readonly List<string> _lines = [];
 
+    /// <summary>Whether each line throws after it was captured.</summary>
+    public bool Throws { get; set; }
+
     /// <summary>How many lines contain a text.</summary>
     public int Count(string text)
     {
@@ -28,6 +31,8 @@ internal sealed class CapturedLog : ILoggerFactory, ILogger
     {
         lock (_lines)
             _lines.Add(formatter(state, exception));
+        if (Throws)
+            throw new IOException("The log's disk is full.");
     }
 
     public void Dispose()
