@@ -106,11 +106,13 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
     /// <summary>The work of one leadership.</summary>
     private sealed class Leadership
     {
+        private readonly LeaderElectedBackgroundService _service;
         private readonly CancellationTokenSource _end;
         private readonly Task _work;
 
         public Leadership(LeaderElectedBackgroundService service, ulong term, CancellationToken stoppingToken)
         {
+            _service = service;
             Term = term;
             _end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
             _work = service.RunAsync(term, _end.Token);
@@ -121,7 +123,15 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
         /// <summary>Cancels the work, and waits for its end.</summary>
         public async Task EndAsync()
         {
-            await _end.CancelAsync().ConfigureAwait(false);
+            try
+            {
+                await _end.CancelAsync().ConfigureAwait(false);
+            }
+            catch (AggregateException callbacks)
+            {
+                _service.LogFailed(callbacks, _service.GetType().Name, Term, _service.RetryDelay.TotalSeconds);
+            }
+
             await _work.ConfigureAwait(false);
             _end.Dispose();
         }

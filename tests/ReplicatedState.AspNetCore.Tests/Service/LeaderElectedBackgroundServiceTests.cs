@@ -37,8 +37,40 @@ public sealed class LeaderElectedBackgroundServiceTests
             () => string.Join(Environment.NewLine, events));
     }
 
+    [Fact]
+    public async Task Work_begins_again_after_a_callback_of_its_token_has_thrown()
+    {
+        var terms = new ConcurrentQueue<long>();
+        await using ShopCluster cluster = await ShopCluster.FormAsync((builder, _) =>
+            builder.Services.AddHostedService(provider => new BadCallback(provider.GetRequiredService<IConsensusService>(), terms)));
+        string first = await cluster.LeaderAsync();
+        IConsensusService service = cluster.Get<IConsensusService>(first);
+        await WorksAsync(service.Term);
+
+        await WorksAsync((await service.TransferLeadershipAsync(ShopCluster.Founders.First(name => name != first))).Term);
+
+        await WorksAsync((await service.TransferLeadershipAsync(first)).Term);
+
+        Task WorksAsync(ulong term) => Eventually.HoldsAsync(
+            $"work in term {term}", () => Task.FromResult(terms.Any(seen => seen >= (long)term)), () => string.Join(", ", terms));
+    }
+
     private static void Register(WebApplicationBuilder builder, string name, ConcurrentQueue<string> events) =>
         builder.Services.AddHostedService(provider => new Work(provider.GetRequiredService<IConsensusService>(), name, events));
+
+    private sealed class BadCallback(IConsensusService consensus, ConcurrentQueue<long> terms)
+        : LeaderElectedBackgroundService(consensus, NullLogger.Instance)
+    {
+        private bool _hasRegistered;
+
+        protected override Task ExecuteAsync(long fencingNumber, CancellationToken leadership)
+        {
+            if (!Interlocked.Exchange(ref _hasRegistered, true))
+                leadership.Register(static () => throw new IOException("The socket is broken."));
+            terms.Enqueue(fencingNumber);
+            return Task.CompletedTask;
+        }
+    }
 
     private sealed class Work(IConsensusService consensus, string name, ConcurrentQueue<string> events)
         : LeaderElectedBackgroundService(consensus, NullLogger.Instance)
