@@ -77,7 +77,9 @@ public sealed class ClientSecurityOptions
     {
         try
         {
-            return await provider(cancellationToken).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
+            // A provider may block, and the first caller holds the endpoint's lock here.
+            Task<string> asking = Task.Run(() => provider(cancellationToken).AsTask(), cancellationToken);
+            return await asking.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e)
         {

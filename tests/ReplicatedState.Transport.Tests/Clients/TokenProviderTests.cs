@@ -38,6 +38,26 @@ public sealed class TokenProviderTests
         Assert.EndsWith("Security.TokenProvider returned no token within ConnectTimeout", message);
     }
 
+    [Fact]
+    public async Task A_token_provider_that_blocks_does_not_block_the_caller()
+    {
+        var released = new TaskCompletionSource();
+        bool hasReturned = false;
+
+        string message = await FailureOfAsync(_ => new(Block()), TimeSpan.FromMilliseconds(50));
+
+        Assert.False(hasReturned);
+        released.SetResult();
+        Assert.EndsWith("Security.TokenProvider returned no token within ConnectTimeout", message);
+
+        string Block()
+        {
+            SpinWait.SpinUntil(() => released.Task.IsCompleted, Wait.Limit);
+            hasReturned = true;
+            return "late";
+        }
+    }
+
     private static async Task<string> FailureOfAsync(Func<CancellationToken, ValueTask<string>> provider, TimeSpan connectTimeout)
     {
         await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo());
