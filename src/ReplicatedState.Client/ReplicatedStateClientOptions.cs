@@ -55,7 +55,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// The maximum size of an encoded command, query or result, in bytes (<c>transport.max_message_size</c>). At least 1024; the default is
-    /// 4 MiB.
+    /// 4 MiB. Nodes don't cut pages of results or events to it, so paged queries and watches can fail below the default.
     /// </summary>
     public int MaxMessageSize { get; set; } = 4 * 1024 * 1024;
 

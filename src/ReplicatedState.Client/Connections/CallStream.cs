@@ -179,15 +179,13 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         {
             if (IsClosed)
                 return;
+
+            // These allocate, so they come first: without memory the stream stays open, and its calls still time out.
+            var refused = new EndpointReply { Status = refusal, Message = reason };
+            (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
             _endReason = reason;
             foreach ((ulong id, PendingReply pending) in _pending)
-            {
-                if (refusal != ReplyStatus.Ok)
-                    pending.Settle(new EndpointReply { Status = refusal, Message = reason });
-                else
-                    pending.Settle(id > _handedOver ? EndpointReply.NotSent(reason) : EndpointReply.Lost(reason));
-            }
-
+                pending.Settle(refusal != ReplyStatus.Ok ? refused : id > _handedOver ? notSent : lost);
             _pending.Clear();
             _outgoing.Clear();
             _sweep.Dispose();
