@@ -1,4 +1,3 @@
-using Grpc.Core;
 using Grpc.Net.Client;
 using ReplicatedState.Client.Connections;
 
@@ -8,62 +7,76 @@ namespace ReplicatedState.Client.Grpc;
 internal sealed class GrpcConnection : IDisposable
 {
     private readonly Lock _gate = new();
-    private readonly string _address;
+    private readonly Uri _address;
     private readonly ConnectionSettings _settings;
     private readonly NodeConnector _connector;
-    private GrpcChannel? _channel;
-    private int _streams;
+    private readonly HashSet<GrpcChannel> _streams = [];
+    private SocketsHttpHandler? _handler;
     private bool _disposed;
 
     public GrpcConnection(string address, ConnectionSettings settings)
     {
-        _address = address;
+        _address = new Uri($"{(settings.Tls is null ? "http" : "https")}://{address}");
         _settings = settings;
         _connector = settings.Connect();
-        _channel = Open();
+        _handler = Open();
     }
 
     /// <inheritdoc cref="NodeConnector.CertificateNames"/>
     public IReadOnlyList<string>? CertificateNames => _connector.CertificateNames;
 
-    /// <summary>Starts a stream. It uses the connection until <see cref="OnStreamEnded"/>.</summary>
+    /// <summary>Makes a channel for one stream. It uses the connection until <see cref="OnStreamEnded"/>.</summary>
     /// <exception cref="OperationCanceledException">The connection was disposed.</exception>
-    public AsyncDuplexStreamingCall<TSent, TReceived> Start<TSent, TReceived>(Method<TSent, TReceived> method, Metadata headers)
-        where TSent : class
-        where TReceived : class
+    public GrpcChannel BeginStream(out LongMessageHandler longMessages)
     {
         lock (_gate)
         {
             if (_disposed)
                 throw new OperationCanceledException("The connection is closed.");
-            Interlocked.Increment(ref _streams);
-            return (_channel ??= Open()).CreateCallInvoker().AsyncDuplexStreamingCall(method, null, new CallOptions(headers));
+            longMessages = new LongMessageHandler(_handler ??= Open(), _settings.ReceivedBytesMax);
+            var channel = GrpcChannel.ForAddress(_address, new GrpcChannelOptions
+            {
+                HttpHandler = longMessages,
+                MaxReceiveMessageSize = _settings.ReceivedBytesMax,
+                MaxSendMessageSize = null,
+            });
+            _streams.Add(channel);
+            return channel;
         }
     }
 
-    public void OnStreamEnded() => Interlocked.Decrement(ref _streams);
+    /// <summary>Disposes a stream's channel.</summary>
+    public void OnStreamEnded(GrpcChannel channel)
+    {
+        channel.Dispose();
+        lock (_gate)
+            _streams.Remove(channel);
+    }
 
     /// <summary>Closes the connection until the next stream, unless one uses it.</summary>
     public void CloseIfUnused()
     {
         lock (_gate)
         {
-            if (Volatile.Read(ref _streams) > 0)
+            if (_streams.Count > 0)
                 return;
-            _channel?.Dispose();
-            _channel = null;
+            _handler?.Dispose();
+            _handler = null;
         }
     }
 
-    /// <inheritdoc/>
+    /// <summary>Closes the connection, which cancels its streams.</summary>
     public void Dispose()
     {
+        GrpcChannel[] streams;
         lock (_gate)
-            _disposed = true;
-        _channel?.Dispose();
+            (_disposed, streams) = (true, [.. _streams]);
+        foreach (GrpcChannel stream in streams)
+            stream.Dispose();
+        _handler?.Dispose();
     }
 
-    private GrpcChannel Open()
+    private SocketsHttpHandler Open()
     {
         var handler = new SocketsHttpHandler
         {
@@ -83,12 +96,6 @@ internal sealed class GrpcConnection : IDisposable
         };
         if (_settings.Tls is not null)
             handler.SslOptions = _settings.Tls;
-        return GrpcChannel.ForAddress($"{(_settings.Tls is null ? "http" : "https")}://{_address}", new GrpcChannelOptions
-        {
-            HttpHandler = handler,
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = _settings.ReceivedBytesMax,
-            MaxSendMessageSize = null,
-        });
+        return handler;
     }
 }

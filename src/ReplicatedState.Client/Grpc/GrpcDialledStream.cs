@@ -1,13 +1,17 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
+using Grpc.Net.Client;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Grpc;
 
 /// <summary>A gRPC stream that this process has opened.</summary>
-internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call)
-    : IDialledStream
+internal sealed class GrpcDialledStream(
+    GrpcConnection connection,
+    GrpcChannel channel,
+    LongMessageHandler longMessages,
+    AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call) : IDialledStream
 {
     private bool _disposed;
 
@@ -25,10 +29,12 @@ internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexSt
     {
         var method = new Method<IOutgoingMessage, WireMessage>(
             MethodType.DuplexStreaming, name.Service, name.Method, MessageMarshallers.Outgoing, MessageMarshallers.Owned);
-        AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call = connection.Start(method, headers);
-        var stream = new GrpcDialledStream(connection, call);
+        GrpcChannel channel = connection.BeginStream(out LongMessageHandler longMessages);
         try
         {
+            AsyncDuplexStreamingCall<IOutgoingMessage, WireMessage> call =
+                channel.CreateCallInvoker().AsyncDuplexStreamingCall(method, null, new CallOptions(headers));
+            var stream = new GrpcDialledStream(connection, channel, longMessages, call);
             if (greeting is not null)
                 await stream.WriteAsync(greeting, cancellation).ConfigureAwait(false);
             stream.Headers = await call.ResponseHeadersAsync.WaitAsync(cancellation).ConfigureAwait(false);
@@ -36,7 +42,7 @@ internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexSt
         }
         catch
         {
-            stream.Dispose();
+            connection.OnStreamEnded(channel);
             throw;
         }
     }
@@ -47,7 +53,8 @@ internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexSt
         if (!await call.ResponseStream.MoveNext(cancellation).ConfigureAwait(false))
             return false;
         using WireMessage message = call.ResponseStream.Current;
-        receiver.OnMessage(new ReadOnlySequence<byte>(message.Memory));
+        using WireMessage? longMessage = longMessages.Take();
+        receiver.OnMessage(new ReadOnlySequence<byte>((longMessage ?? message).Memory));
         return true;
     }
 
@@ -61,6 +68,6 @@ internal sealed class GrpcDialledStream(GrpcConnection connection, AsyncDuplexSt
         if (Interlocked.Exchange(ref _disposed, true))
             return;
         call.Dispose();
-        connection.OnStreamEnded();
+        connection.OnStreamEnded(channel);
     }
 }
