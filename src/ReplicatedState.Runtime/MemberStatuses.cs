@@ -24,6 +24,7 @@ internal static class MemberStatuses
                 Labels = member.Labels,
                 ClientAddress = parts.ClientAddresses.Of(member.Name),
                 Reconnects = peer?.Reconnects ?? 0,
+                IsUnreachable = peer?.IsSilent(parts.Node.Clock.MonotonicMs) ?? false,
                 Trouble = peer is { IsConnected: false } ? TroubleOf(peer, parts) : null,
             });
         }

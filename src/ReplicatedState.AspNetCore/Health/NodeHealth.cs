@@ -70,6 +70,10 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         if (group.IsLeaderSilent)
             return $"This node has received nothing from '{group.LeaderName}', the leader of group '{group.Name}', "
                 + $"for {group.LeaderSilenceMs / 1000} s.";
+
+        // The leader sends no entries to a follower whose replies don't arrive, and its heartbeats hide that lag.
+        if (status.Members.Any(member => member.Id == group.Leader && member.IsUnreachable))
+            return $"This node can't reach '{group.LeaderName}', the leader of group '{group.Name}'.{DisconnectedMembers(status)}";
         return LagOf(group);
     }
 

@@ -110,6 +110,9 @@ public sealed record MemberStatus(string Name, Consensus.RaftId Id, string PeerA
     /// <summary>Why the asked node has no stream to it, as a message; null if it has one.</summary>
     public string? Trouble { get; init; }
 
+    /// <summary>Whether the asked node has had no stream to it for longer than a reconnection takes.</summary>
+    internal bool IsUnreachable { get; init; }
+
     /// <summary>How often the asked node has opened its stream to it again.</summary>
     public long Reconnects { get; init; }
 

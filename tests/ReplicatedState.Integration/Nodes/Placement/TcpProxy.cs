@@ -27,6 +27,9 @@ internal sealed class TcpProxy : IDisposable
     /// <summary>The ports for new connections.</summary>
     public int[] Targets { get; set; }
 
+    /// <summary>All connections that were accepted so far. Disposing one cuts it.</summary>
+    public TcpClient[] Connections => [.. _connections];
+
     public bool WasUsed => !_connections.IsEmpty;
 
     public bool DropsReplies { get; set; }
