@@ -49,13 +49,14 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// How long the client waits for the reply to a ping (<c>transport.keep_alive_timeout</c>). After that it closes the connection and
-    /// sends its calls to another node. The default is 4 s.
+    /// sends its calls to another node. Over gRPC a ping waits behind what is being sent, so on a slow link this must cover the upload
+    /// of the largest command. The default is 4 s.
     /// </summary>
     public TimeSpan KeepAliveTimeout { get; set; } = TimeSpan.FromSeconds(4);
 
     /// <summary>
     /// The maximum size of an encoded command, query or result, in bytes (<c>transport.max_message_size</c>). At least 1024; the default is
-    /// 4 MiB. Nodes don't cut pages of results or events to it, so paged queries and watches can fail below the default.
+    /// 4 MiB. Nodes cut pages of results and of events to it, unless they forward the call to the leader.
     /// </summary>
     public int MaxMessageSize { get; set; } = 4 * 1024 * 1024;
 

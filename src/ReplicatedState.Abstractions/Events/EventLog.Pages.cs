@@ -35,7 +35,8 @@ internal sealed partial class EventLog
     /// <param name="id">The id of the event's type.</param>
     /// <param name="from">The first offset; not before <see cref="Floor"/>.</param>
     /// <param name="applied">The index of the last entry that the machine has applied.</param>
-    public void WritePage(ref MessagePackWriter writer, uint id, EventOffset from, ulong applied)
+    /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
+    public void WritePage(ref MessagePackWriter writer, uint id, EventOffset from, ulong applied, int replySizeMax = int.MaxValue)
     {
         int begin = Find(from);
         int end = begin;
@@ -45,6 +46,10 @@ internal sealed partial class EventLog
         {
             if (this[end].Id != id)
                 continue;
+
+            // An event's size includes more overhead than its encoding and the page's header take.
+            if (count > 0 && bytes + this[end].SizeBytes > replySizeMax)
+                break;
             count++;
             bytes += this[end].SizeBytes;
         }

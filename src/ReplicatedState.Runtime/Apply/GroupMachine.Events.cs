@@ -23,10 +23,11 @@ public sealed partial class GroupMachine
     /// <param name="id">Which of the machine's events.</param>
     /// <param name="from">The position, not before <see cref="EventsFloor"/>.</param>
     /// <param name="body">Receives the page.</param>
-    internal void WriteEvents(uint id, EventOffset from, IBufferWriter<byte> body)
+    /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
+    internal void WriteEvents(uint id, EventOffset from, IBufferWriter<byte> body, int replySizeMax = int.MaxValue)
     {
         var writer = new MessagePackWriter(body);
-        _effects.Events.WritePage(ref writer, id, from, AppliedIndex);
+        _effects.Events.WritePage(ref writer, id, from, AppliedIndex, replySizeMax);
         writer.Flush();
     }
 }

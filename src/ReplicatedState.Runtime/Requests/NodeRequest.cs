@@ -51,6 +51,9 @@ public abstract class NodeRequest
     /// <summary>Commands: the machine version that has to be in effect, as the node found it when it admitted the call.</summary>
     internal int Since { get; set; }
 
+    /// <summary>The largest result that the caller's connection carries, in bytes. Pages are cut to it.</summary>
+    internal int ReplySizeMax { get; set; } = int.MaxValue;
+
     /// <summary>When the node admitted the call, by <see cref="Scheduling.IClock.MonotonicUs"/>.</summary>
     internal long ArrivedUs { get; set; }
 

@@ -12,9 +12,6 @@ internal abstract class ClientCall : NodeRequest
     private string? _mistake;
     private ReplyStatus _mistakeStatus;
 
-    /// <summary>The largest result that the client accepts, in bytes.</summary>
-    public int ReplySizeMax { get; set; }
-
     /// <summary>Passes the call to the node, or refuses it if it is malformed or not permitted.</summary>
     public void Submit(IRequestSink node, ClientIdentity caller, IClock clock)
     {

@@ -248,13 +248,20 @@ internal sealed class GroupMachineSlot
 
     /// <summary>Writes a page of events, if the machine still keeps all events from the requested position on. Any thread.</summary>
     /// <param name="watch">Which events, and from which position on. From Now on there are none yet.</param>
+    /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
     /// <param name="body">Receives the page.</param>
     /// <param name="message">For every status but Ok: the message for the caller.</param>
     /// <param name="oldest">For TooFarBehind: the first position from which on all events are kept.</param>
     /// <param name="applied">The index that the machine has applied.</param>
     /// <param name="isEmpty">Whether there is no such event.</param>
     public ReplyStatus ReadEvents(
-        in EventRequest watch, IBufferWriter<byte> body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty)
+        in EventRequest watch,
+        int replySizeMax,
+        IBufferWriter<byte> body,
+        out string? message,
+        out EventPosition oldest,
+        out ulong applied,
+        out bool isEmpty)
     {
         message = null;
         oldest = default;
@@ -281,7 +288,7 @@ internal sealed class GroupMachineSlot
             }
 
             isEmpty = !machine.TryFindEvent(watch.EventId, ref from);
-            machine.WriteEvents(watch.EventId, from, body);
+            machine.WriteEvents(watch.EventId, from, body, replySizeMax);
             return ReplyStatus.Ok;
         }
     }

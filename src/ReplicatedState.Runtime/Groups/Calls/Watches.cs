@@ -89,7 +89,7 @@ internal sealed class Watches(
     {
         using FrameBuffer body = FrameBuffer.Rent();
         ReplyStatus status = machine.ReadEvents(
-            watch, body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty);
+            watch, call.ReplySizeMax, body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty);
         if (status == ReplyStatus.Ok && isEmpty && !evenWithNothing)
             return null;
         completions.Complete(call, new NodeReply

@@ -1,6 +1,9 @@
 namespace ReplicatedState.Integration.Nodes.Placement;
 
+public sealed record VisitNote(int Number, string Text);
+
 [ReplicatedStateMachine("visits")]
+[Emits<VisitNote>]
 public sealed partial class Visits
 {
     [State] private int _count;
@@ -10,6 +13,13 @@ public sealed partial class Visits
 
     [Command]
     public string Sign(CommandContext context) => $"{++_count} {context.Caller}";
+
+    [Command]
+    public void Note(CommandContext context, int notes)
+    {
+        for (int i = 0; i < notes; i++)
+            context.Emit(new VisitNote(i, new string('x', i)));
+    }
 
     [Query]
     public int Count() => _count;

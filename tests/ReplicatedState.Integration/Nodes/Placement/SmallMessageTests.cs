@@ -1,0 +1,29 @@
+namespace ReplicatedState.Integration.Nodes.Placement;
+
+public sealed class SmallMessageTests
+{
+    private const int Items = 900;
+
+    [Theory]
+    [InlineData("grpc", 4 << 20, 1024)]
+    [InlineData("tcp", 4 << 20, 200_000)]
+    [InlineData("tcp", 64 << 10, 4 << 20)]
+    public async Task Pages_of_results_and_events_fit_the_smaller_limit_of_node_and_client(string transport, int ofNode, int ofClient)
+    {
+        await using var trio = new ProxiedTrio();
+        await trio.StartAsync((node, consensus) =>
+        {
+            (consensus.Transport.Type, consensus.Transport.MaxMessageSize) = (transport, ofNode);
+            consensus.AdvertiseClient = trio.Mappings[node].Address;
+        });
+        IVisitsClient visits = trio.Connect(trio.Mappings[await trio.LeaderAsync()], options => options.MaxMessageSize = ofClient);
+        using var patience = new CancellationTokenSource(Eventually.Patience);
+        await visits.NoteAsync(Items);
+
+        Assert.Equal(
+            Enumerable.Range(0, Items),
+            await visits.WatchVisitNoteAsync(EventPosition.First, patience.Token)
+                .Take(Items).Select(static note => note.Value.Number).ToListAsync());
+        Assert.Equal(Items, await visits.LinesAsync(Items).CountAsync());
+    }
+}
