@@ -12,6 +12,7 @@ using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Dashboard;
 using ReplicatedState.AspNetCore.Gateway;
 using ReplicatedState.AspNetCore.Health;
+using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -38,7 +39,7 @@ internal sealed class PeerServer(
     ClientGateway gateway,
     IClock clock,
     ServerEndpoints application,
-    ILoggerFactory loggers) : IAsyncDisposable, IDisposable
+    TolerantLoggers loggers) : IAsyncDisposable, IDisposable
 {
     private const int StreamWindowBytes = 4 * 1024 * 1024;
     private readonly IRequestSink _sink = configuration.Options.AdvertiseClient.Length > 0 ? gateway : node;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Storage.ZoneTree;
@@ -7,7 +8,7 @@ using ReplicatedState.Storage.ZoneTree;
 namespace ReplicatedState.AspNetCore.Hosting;
 
 /// <summary>Opens the log store that <c>storage.type</c> names.</summary>
-internal sealed class LogStoreFactory(NodeConfiguration configuration, ILoggerFactory loggers, PostgresStoreOpener? openPostgres = null)
+internal sealed class LogStoreFactory(NodeConfiguration configuration, TolerantLoggers loggers, PostgresStoreOpener? openPostgres = null)
 {
     public static ZoneTreeLogStoreOptions ZoneTreeOptionsOf(StorageSection storage) => new()
     {

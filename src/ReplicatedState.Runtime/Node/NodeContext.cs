@@ -89,6 +89,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Stops all parts after a failure, because the node's state is uncertain.</summary>
     public void Fail(string sentence, Exception? cause)
     {
+        // The caller names the work that failed, such as reading a file, which would send the operator to the disk.
+        if (cause?.GetBaseException() is OutOfMemoryException)
+            sentence = "The process has run out of memory, so the node stops. Raise its memory limit, and restart it.";
         var failure = new NodeFailure(sentence, cause);
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)
             return;

@@ -161,4 +161,7 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(
         48, LogLevel.Warning, "Group {GroupName}: a listener for spans threw, so traces are incomplete. This warning is logged once")]
     public partial void TraceListenerFailed(Exception failure, string groupName);
+
+    [LoggerMessage(51, LogLevel.Warning, "A listener for measurements threw, so metrics are incomplete. This warning is logged once")]
+    public partial void MeterListenerFailed(Exception failure);
 }

@@ -124,7 +124,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         }
         catch (Exception failure)
         {
-            _metrics.StorageErrors?.Add(1);
+            _metrics.CountStorageError();
             _node.Fail(
                 "A write or sync of the log failed, so it isn't known what the log holds. The node stops and acknowledges nothing more. "
                 + $"Remove the cause and restart; the checks at start tell whether the data is whole. Cause: {failure.Message}",

@@ -9,6 +9,7 @@ namespace ReplicatedState.Runtime.Telemetry;
 /// The instruments that record events as they happen; durations are given in microseconds. The host derives all others from
 /// <see cref="NodeStatus"/>.
 /// </summary>
+/// <remarks>Listeners are the application's code, and run on the node's threads: their exceptions must not stop the node.</remarks>
 internal sealed class NodeMetrics
 {
     private static readonly double[] Short = [.0001, .00025, .0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10];
@@ -18,10 +19,14 @@ internal sealed class NodeMetrics
     private static readonly FrozenDictionary<ReplyStatus, string> Codes = Enum.GetValues<ReplyStatus>()
         .ToFrozenDictionary(static status => status, static status => JsonNamingPolicy.SnakeCaseLower.ConvertName(status.ToString()));
 
+    private readonly NodeContext _node;
     private readonly Counter<long>? _errors;
+    private readonly Counter<long>? _storageErrors;
+    private bool _hasWarned;
 
     public NodeMetrics(NodeContext node, Meter? meter)
     {
+        _node = node;
         Operation = Time("operation.duration", Short, "Time from the arrival of a command or query to its answer");
         Commit = Time("commit.latency", Short, "Time from appending a batch of proposals on the leader to its commit");
         Replication = Time("replication.latency", Short, "Time from appending a batch of proposals to a follower's acknowledgement");
@@ -33,16 +38,17 @@ internal sealed class NodeMetrics
         ProposalBatch = Create("proposal.batch.size", "{entry}", 1, Sizes, "Proposals that the leader appended together");
         SyncBatch = Create("fsync.batch.size", "{write}", 1, Sizes, "Writes to the log that shared one sync");
         _errors = meter?.CreateCounter<long>("replicatedstate.errors", "{call}", "Calls that ended without a result, by the reason");
-        StorageErrors = meter?.CreateCounter<long>(
+        _storageErrors = meter?.CreateCounter<long>(
             "replicatedstate.storage.errors", "{error}", "Failed writes and syncs of the log. The first one stops the node");
-        StorageErrors?.Add(0);
+        Count(_storageErrors, 0);
 
         Distribution Time(string name, double[] bounds, string description) => Create(name, "s", 1e6, bounds, description);
 
         Distribution Create(string name, string unit, double divisor, double[] bounds, string description)
         {
             var advice = new InstrumentAdvice<double> { HistogramBucketBoundaries = bounds };
-            return new Distribution(node, meter?.CreateHistogram($"replicatedstate.{name}", unit, description, null, advice), divisor);
+            Histogram<double>? histogram = meter?.CreateHistogram($"replicatedstate.{name}", unit, description, null, advice);
+            return new Distribution(node, histogram, divisor, Warn);
         }
     }
 
@@ -66,11 +72,29 @@ internal sealed class NodeMetrics
 
     public Distribution SyncBatch { get; }
 
-    public Counter<long>? StorageErrors { get; }
-
     public static KeyValuePair<string, object?> Group(string name) => new("group", name);
 
     public static string CodeOf(ReplyStatus status) => Codes[status];
 
-    public void CountError(string group, ReplyStatus status) => _errors?.Add(1, Group(group), new("code", CodeOf(status)));
+    public void CountError(string group, ReplyStatus status) => Count(_errors, 1, Group(group), new("code", CodeOf(status)));
+
+    public void CountStorageError() => Count(_storageErrors, 1);
+
+    private void Count(Counter<long>? counter, long count, params ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    {
+        try
+        {
+            counter?.Add(count, tags);
+        }
+        catch (Exception failure)
+        {
+            Warn(failure);
+        }
+    }
+
+    private void Warn(Exception failure)
+    {
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+            _node.Log.MeterListenerFailed(failure);
+    }
 }

@@ -40,6 +40,28 @@ public sealed class MetricsTests
             Regex.Matches(text, pattern).Select(static match => $"{match.Groups[1]} {match.Groups[2]}").Order();
     }
 
+    [Fact]
+    public async Task A_listener_that_throws_does_not_stop_the_node()
+    {
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        using var listener = new MeterListener();
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter.Scope == node.Get<IMeterFactory>())
+                listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<double>(static (_, _, _, _) => throw new IOException());
+        listener.SetMeasurementEventCallback<long>(static (_, _, _, _) => throw new IOException());
+        listener.Start();
+
+        await Assert.ThrowsAsync<CommandFailedException>(() => node.Stock.PutAsync(-1).AsTask());
+
+        Assert.Equal(2, await node.Stock.PutAsync(2));
+        Assert.Single(node.Log.Messages, static line => line.Contains("A listener for measurements threw"));
+    }
+
     [SkippableFact]
     public async Task Promtool_accepts_the_metrics_of_all_nodes_whatever_the_machine_is_called()
     {

@@ -5,6 +5,7 @@ using Grpc.Net.Client;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Integration;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Tests.Observability;
 
@@ -77,6 +78,38 @@ public sealed class ProbeTests
         }
 
         await node.AnswersAsync("health/live", HttpStatusCode.OK);
+    }
+
+    [Fact]
+    public async Task A_node_whose_log_provider_throws_goes_on_checking_its_health()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["health.check_interval"] = "50ms" } };
+        await node.StartAsync();
+        await node.ReadyAsync();
+        HealthMonitor monitor = node.Get<HealthMonitor>();
+        node.Log.ThrowsAt = "The node is unhealthy";
+
+        node.Computer.Free = 1;
+        await node.HoldsAsync("the warning", () => Task.FromResult(node.Log.Messages.Any(line => line.Contains(node.Log.ThrowsAt))));
+        node.Computer.Free = 1L << 40;
+
+        await node.AnswersAsync("health", HttpStatusCode.OK);
+        Assert.False(monitor.ExecuteTask!.IsCompleted);
+    }
+
+    [Fact]
+    public async Task A_node_that_stops_for_lack_of_memory_does_not_blame_the_disk()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["storage.type"] = "journal" } };
+        await node.StartAsync();
+        await node.ReadyAsync();
+        var runtime = node.Get<ReplicatedNode>();
+
+        node.Computer.OnSync = static () => throw new InsufficientMemoryException();
+        _ = node.Stock.PutAsync(1).AsTask();
+
+        await node.HoldsAsync("the failure", () => Task.FromResult(runtime.Status.Failure is not null));
+        Assert.StartsWith("The process has run out of memory", runtime.Status.Failure!.Sentence, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -8,6 +8,9 @@ internal sealed class RecordedWarnings(LogLevel least = LogLevel.Warning) : ILog
 {
     public ConcurrentQueue<string> Messages { get; } = new();
 
+    /// <summary>A message with this text is recorded, and then fails.</summary>
+    public string? ThrowsAt { get; set; }
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("There is only this one.");
@@ -20,8 +23,12 @@ internal sealed class RecordedWarnings(LogLevel least = LogLevel.Warning) : ILog
     public void Log<TState>(
         LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (IsEnabled(logLevel))
-            Messages.Enqueue(formatter(state, exception));
+        if (!IsEnabled(logLevel))
+            return;
+        string message = formatter(state, exception);
+        Messages.Enqueue(message);
+        if (ThrowsAt is { } text && message.Contains(text, StringComparison.Ordinal))
+            throw new IOException("The log's disk is full.");
     }
 
     public void Dispose()
