@@ -38,14 +38,16 @@ public sealed class LongMessageTests
     [Fact]
     public async Task A_message_that_gets_no_memory_leaves_no_buffer_in_the_shared_pool_twice()
     {
-        // No array is that long. The prepared response completes every read at once, so all of this uses one thread's part of the pool.
-        using var call = new Call(Prefix(Array.MaxLength + 1), int.MaxValue);
+        using var call = new Call([.. Prefix(0), .. Prefix(Array.MaxLength + 1)], int.MaxValue);
+        Assert.True(await call.Replies.MoveNext());
 
-        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => call.Replies.MoveNext());
-
-        Assert.IsType<OutOfMemoryException>(failure.Status.DebugException);
+        // The pool has a part for each thread, so the read has to end on this one.
+        Task<bool> read = call.Replies.MoveNext();
+        Assert.True(read.IsCompleted);
         byte[][] rented = [.. Enumerable.Range(0, 100).Select(static _ => ArrayPool<byte>.Shared.Rent(Short))];
+
         Assert.Equal(rented.Length, rented.Distinct().Count());
+        Assert.IsType<OutOfMemoryException>((await Assert.ThrowsAsync<RpcException>(() => read)).Status.DebugException);
     }
 
     [Theory]
