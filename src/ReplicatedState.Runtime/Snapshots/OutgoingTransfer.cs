@@ -7,6 +7,12 @@ namespace ReplicatedState.Runtime.Snapshots;
 internal sealed class OutgoingTransfer(
     ulong number, ulong term, ISnapshotClient client, RaftId to, StoredSnapshot snapshot, IStorageFile file) : IDisposable
 {
+    private const int SilenceMsMin = 1000;
+    private const int SilenceMsMax = 10_000;
+    private const int ReofferAfterArrivalMs = 5000;
+    private long _answeredAtMs;
+    private long _answerGapMs;
+
     /// <summary>The number that distinguishes this transfer's messages from those of any other.</summary>
     public ulong Number { get; } = number;
 
@@ -45,6 +51,19 @@ internal sealed class OutgoingTransfer(
 
     /// <summary>When the file was last offered.</summary>
     public long OfferedAtMs { get; set; }
+
+    /// <summary>
+    /// When the offer is repeated, because a message may have been lost. While chunks are under way, that takes a silence of twice the
+    /// time between the last two answers: chunks that are sent again too early would fill a slow link with duplicates.
+    /// </summary>
+    public long ReofferAtMs => HasArrived
+        ? OfferedAtMs + ReofferAfterArrivalMs
+        : Math.Max(SilentSinceMs, OfferedAtMs) + (IsAccepted ? Math.Clamp(2 * _answerGapMs, SilenceMsMin, SilenceMsMax) : SilenceMsMin);
+
+    private long SilentSinceMs => Math.Max(_answeredAtMs, ProgressAtMs);
+
+    /// <summary>Notes an answer of the follower, with or without progress.</summary>
+    public void OnAnswer(long nowMs) => (_answerGapMs, _answeredAtMs) = (nowMs - SilentSinceMs, nowMs);
 
     /// <inheritdoc/>
     public void Dispose() => File.Dispose();

@@ -18,7 +18,6 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     public const int PumpIntervalMs = 50;
 
     private const int WindowChunks = 8;
-    private const int ReofferAfterMs = 1000;
     private const int GiveUpAfterMs = 30_000;
     private const int LogEveryMs = 10_000;
     private const int PauseAfterRefusalMs = 5000;
@@ -163,8 +162,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
                 + "it is tried again later");
             End(transfer, arrived: false);
         }
-        else if (nowMs - (transfer.HasArrived ? transfer.OfferedAtMs : Math.Max(transfer.ProgressAtMs, transfer.OfferedAtMs))
-            >= (transfer.HasArrived ? 5 * ReofferAfterMs : ReofferAfterMs))
+        else if (nowMs >= transfer.ReofferAtMs)
         {
             Offer(transfer, nowMs);
         }
@@ -178,7 +176,11 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     {
         if (bytes > transfer.Snapshot.SizeBytes)
             return;
-        if (!transfer.IsAccepted)
+        transfer.OnAnswer(nowMs);
+
+        // An offer waits behind the chunks before it. While those arrive, the link is only slow, and none of them has to be sent again.
+        bool areChunksArriving = bytes > transfer.Acknowledged && bytes < transfer.Sent;
+        if (!transfer.IsAccepted && !areChunksArriving)
         {
             // This is the answer to an offer. It says where to continue, which may be before what was sent already.
             transfer.IsAccepted = true;

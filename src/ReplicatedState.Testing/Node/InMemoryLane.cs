@@ -32,7 +32,8 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         if (fate is FrameFate.Lost or FrameFate.Breaks)
             return true;
         byte[] copy = frame.ToArray();
-        long arrivalUs = Math.Max(_lastArrivalUs, network.NowUs + network.DrawDelayUs());
+        long arrivalUs = Math.Max(_lastArrivalUs, network.NowUs + network.DrawDelayUs())
+            + (network.TransmissionUs?.Invoke(lane, frame.Length) ?? 0);
         if (fate == FrameFate.Late)
         {
             PlanArrival(copy, arrivalUs + LateUs);

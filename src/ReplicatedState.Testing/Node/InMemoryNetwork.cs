@@ -61,6 +61,9 @@ public sealed class InMemoryNetwork(VirtualClock clock, SeededRandom random)
     /// <summary>Decides the outcome of single frames, for tests that can't rely on chance; null if all arrive.</summary>
     internal FrameJudge? Judge { get; set; }
 
+    /// <summary>How many microseconds a frame of some length occupies its lane, for tests of slow links; null if none.</summary>
+    internal Func<Lane, int, long>? TransmissionUs { get; set; }
+
     internal SeededRandom Random => random;
 
     internal long NowUs => clock.NowUs;

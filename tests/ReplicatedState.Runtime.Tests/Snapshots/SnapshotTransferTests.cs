@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 using ReplicatedState.Testing;
 
@@ -48,6 +49,29 @@ public sealed class SnapshotTransferTests
                 message.Kind != SnapshotMessageKind.Chunk && OthersOf(seen) == at + 1 ? (FrameFate)fate : FrameFate.Arrives);
             Assert.Equal(0, observer.Count(SnapshotMessageKind.Refused));
         }
+    }
+
+    [Theory]
+    [InlineData(1700, 1700)]
+    [InlineData(12_000, 12_000)]
+    [InlineData(100, 2500)]
+    public void A_slow_or_unsteady_link_carries_each_chunk_once(int chunkMs, int everyFifthMs)
+    {
+        TransferObserver observer = SlowTransfer(chunk => chunk % 5 == 0 ? everyFifthMs : chunkMs, lostChunk: 0);
+
+        Assert.Equal(ChunksOf(Transfer(_ => { })), ChunksOf(observer));
+    }
+
+    [Theory]
+    [InlineData(650, 1)]
+    [InlineData(650, 5)]
+    [InlineData(1700, 1)]
+    [InlineData(1700, 5)]
+    public void A_lost_chunk_on_a_slow_link_costs_at_most_a_window_of_chunks(int chunkMs, int lostChunk)
+    {
+        int chunks = ChunksOf(Transfer(_ => { }));
+
+        Assert.InRange(ChunksOf(SlowTransfer(_ => chunkMs, lostChunk)), chunks + 1, chunks + Window);
     }
 
     [Fact]
@@ -291,6 +315,20 @@ public sealed class SnapshotTransferTests
         straggler.Start();
         CatchUp(cluster, straggler);
         cluster.AssertReplicasBecomeEqual();
+        return observer;
+    }
+
+    /// <summary>A transfer in which each chunk takes its time on the link. Chunks count from 1.</summary>
+    private static TransferObserver SlowTransfer(Func<int, int> chunkMs, int lostChunk)
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        var observer = new TransferObserver(cluster);
+        observer.Fate = message =>
+            message.Kind == SnapshotMessageKind.Chunk && ChunksOf(observer) == lostChunk ? FrameFate.Lost : FrameFate.Arrives;
+        cluster.Network.TransmissionUs = (lane, bytes) =>
+            lane == Lane.Snapshot && bytes > ChunkBytes ? 1000L * chunkMs(ChunksOf(observer)) : 0;
+        straggler.Start();
+        cluster.RunUntil(() => straggler.Group() is { SnapshotsInstalled: > 0 }, withinMs: 600_000);
         return observer;
     }
 
