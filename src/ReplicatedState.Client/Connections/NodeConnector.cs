@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 
 namespace ReplicatedState.Client.Connections;
 
@@ -17,7 +18,7 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
     /// <summary>Opens a connection.</summary>
     public async ValueTask<Stream> ConnectAsync(DnsEndPoint host, HostChoice? choice, bool isHttp2, CancellationToken cancellation)
     {
-        Stream connection = await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
+        Stream connection = await OpenAsync(host, choice, isHttp2, cancellation).ConfigureAwait(false);
         if (tls is null)
             return connection;
         try
@@ -28,7 +29,15 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
         catch (TlsRefusedException refused) when (mayFallBack && !refused.IsCertificateRefused)
         {
             _names = null;
-            return await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
+            return await OpenAsync(host, choice, isHttp2, cancellation).ConfigureAwait(false);
         }
+    }
+
+    private static async Task<Stream> OpenAsync(DnsEndPoint host, HostChoice? choice, bool isHttp2, CancellationToken cancellation)
+    {
+        NetworkStream connection = await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
+        if (isHttp2)
+            UnsentBytes.Limit(connection.Socket);
+        return connection;
     }
 }

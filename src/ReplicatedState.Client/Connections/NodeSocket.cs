@@ -15,7 +15,7 @@ internal static class NodeSocket
 
     /// <summary>Connects to a host. Without a choice, its addresses are tried in the resolver's order.</summary>
     /// <exception cref="SocketException">The host is unknown, or none of its addresses accepted a connection.</exception>
-    public static async Task<Stream> ConnectAsync(DnsEndPoint host, HostChoice? choice, CancellationToken cancellation)
+    public static async Task<NetworkStream> ConnectAsync(DnsEndPoint host, HostChoice? choice, CancellationToken cancellation)
     {
         IPAddress[] addresses = await (choice?.ResolveAsync(host.Host, cancellation) ?? Dns.GetHostAddressesAsync(host.Host, cancellation))
             .ConfigureAwait(false);
