@@ -14,7 +14,8 @@ internal sealed record CallEnvironment(ReplicatedStateClientOptions Options, End
         int size = request.Written.Length;
         if (size > Options.MaxMessageSize)
             throw new PayloadTooLargeException(
-                $"The encoded call has {size} bytes; the client sends at most {Options.MaxMessageSize} (MaxMessageSize).");
+                $"The encoded call has {size} bytes; the client sends at most {Options.MaxMessageSize} (MaxMessageSize). "
+                + "In a node's process, transport.max_message_size sets that limit.");
     }
 
     /// <summary>Whether <see cref="Admit"/> wouldn't throw.</summary>

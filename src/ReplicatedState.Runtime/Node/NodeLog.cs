@@ -126,7 +126,8 @@ internal sealed partial class NodeLog(ILogger logger)
         29,
         LogLevel.Warning,
         "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. Check "
-        + "the followers' disks and their free space, and whether large packets reach them (MTU)")]
+        + "the followers' disks and their free space, and whether large packets reach them (MTU). Large commands can also take this long "
+        + "to compress or to cross a slow link")]
     public partial void CommitStandsStill(GroupId group, string groupName, long waitedMs);
 
     [LoggerMessage(
