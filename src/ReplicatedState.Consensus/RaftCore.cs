@@ -139,7 +139,8 @@ public sealed partial class RaftCore
     private void ReadConfigurations(ILogReader log)
     {
         var window = new Entry[64];
-        for (ulong next = Math.Max(log.FirstIndex, log.Snapshot.ConfigIndex + 1); next <= log.LastIndex;)
+        // The snapshot has the newest configuration of the entries that it covers. Those that the log still keeps can be gigabytes.
+        for (ulong next = Math.Max(log.FirstIndex, log.Snapshot.Index + 1); next <= log.LastIndex;)
         {
             int read = log.Read(next, window, 1024 * 1024);
             Invariant.Holds(read > 0, "the log holds every entry from its first to its last");

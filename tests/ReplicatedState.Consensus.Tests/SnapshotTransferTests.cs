@@ -100,6 +100,25 @@ public sealed class SnapshotTransferTests
         Assert.Equal(cluster.Configuration, leader.Status.Configuration);
     }
 
+    [Fact]
+    public void A_starting_core_reads_no_entry_that_its_snapshot_covers()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        for (int i = 0; i < 10; i++)
+            leader.Propose($"c{i}");
+        cluster.Settle();
+        ulong snapshot = leader.AppliedIndex;
+        leader.Disk.TakeSnapshot(snapshot, cluster.Configuration, 1);
+        leader.ProposeConfig(ConfigChange.AddLearner(new RaftId(4)));
+        Configuration changed = leader.Status.Configuration;
+
+        leader.Crash();
+
+        Assert.Equal((1UL, snapshot + 1), (leader.Log.FirstIndex, leader.Log.FirstRead));
+        Assert.Equal((snapshot + 1, changed), (leader.ConfigIndex, leader.Status.Configuration));
+    }
+
     private static (TestCluster Cluster, TestNode Leader) ClusterWithLaggard()
     {
         var cluster = new TestCluster(3);

@@ -16,6 +16,9 @@ internal sealed class DurableLog : ILogReader
 
     public HardState HardState { get; private set; }
 
+    /// <summary>The lowest index from which entries were read; null if none were.</summary>
+    public ulong? FirstRead { get; private set; }
+
     public DurableLog Clone() => new() { _entries = [.. _entries], _base = _base, Snapshot = Snapshot, HardState = HardState };
 
     public ulong TermAt(ulong index)
@@ -31,6 +34,7 @@ internal sealed class DurableLog : ILogReader
 
     public int Read(ulong from, Span<Entry> into, long bytesMax)
     {
+        FirstRead = Math.Min(from, FirstRead ?? from);
         int count = 0;
         long bytes = 0;
         while (count < into.Length && from + (ulong)count <= LastIndex)
@@ -73,10 +77,14 @@ internal sealed class DurableLog : ILogReader
             HardState = hardState with { Commit = Math.Min(hardState.Commit, LastIndex) };
     }
 
+    /// <summary>Takes a snapshot at an index and keeps all entries.</summary>
+    public void TakeSnapshot(ulong index, Configuration configuration, ulong configIndex) =>
+        Snapshot = new SnapshotMeta(index, TermAt(index), configuration, configIndex, this[index].LogTimeMs);
+
     /// <summary>Takes a snapshot at an index and drops the entries up to it.</summary>
     public void CompactTo(ulong index, Configuration configuration, ulong configIndex)
     {
-        Snapshot = new SnapshotMeta(index, TermAt(index), configuration, configIndex, this[index].LogTimeMs);
+        TakeSnapshot(index, configuration, configIndex);
         _entries.RemoveRange(0, (int)(index - _base.Index));
         _base = Snapshot.Position;
     }
