@@ -1,4 +1,5 @@
 using System.Buffers;
+using Microsoft.Extensions.Logging;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Encryption;
@@ -167,6 +168,8 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
             RecoveryMarkerFile.RefuseUnfinished(directory);
             string? noRoom = SpaceReserve.GiveUpWhereLow(directory, _options.Storage, _services.Entropy);
             NodeIdentity identity = IdentifyOrFormat(directory);
+            if (identity.ClusterGuid is not null)
+                new NodeLog(Logger).OpeningLog(_options.Name);
             var protection = DataProtection.Start(
                 directory, identity, _options.Storage.MasterKeys, _services.OpenLogStore,
                 plain => ClusterFormation.RefuseForgottenCluster(directory, plain, identity), _services.Entropy, EncryptionLog);
@@ -323,7 +326,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
 
     internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
 
-    private EncryptionLog EncryptionLog => new(new NodeScopeLogger(_services.Loggers.CreateLogger("ReplicatedState.Node"), _options));
+    private ILogger Logger => new NodeScopeLogger(_services.Loggers.CreateLogger("ReplicatedState.Node"), _options);
+
+    private EncryptionLog EncryptionLog => new(Logger);
 
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 

@@ -9,6 +9,9 @@ internal sealed partial class NodeLog(ILogger logger)
 {
     private readonly ILogger _logger = logger;
 
+    [LoggerMessage(33, LogLevel.Information, "Node {Name} opens and checks its log. The larger the log is, the longer this takes.")]
+    public partial void OpeningLog(string name);
+
     [LoggerMessage(1, LogLevel.Information, "Node {Name} ({RaftId}) starts: cluster {Cluster}, data in {Path}")]
     public partial void Starting(string name, RaftId raftId, string cluster, string path);
 

@@ -21,6 +21,19 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    public void A_member_says_that_it_opens_its_log_before_it_waits_for_the_store()
+    {
+        TestNode node = TestCluster.Formed(1).Leader;
+        int linesBeforeOpening = 0;
+        node.OnOpeningStore = () => linesBeforeOpening = node.Log.Count("opens and checks its log");
+        node.Kill();
+
+        node.Start();
+
+        Assert.Equal(1, linesBeforeOpening);
+    }
+
+    [Fact]
     public void Three_nodes_form_one_cluster_elect_a_leader_and_replicate()
     {
         TestCluster cluster = TestCluster.Formed(3);

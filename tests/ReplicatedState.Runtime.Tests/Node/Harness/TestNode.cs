@@ -40,6 +40,8 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
 
     public KeptLogStore Store { get; private set; } = new();
 
+    public Action? OnOpeningStore { get; set; }
+
     public IReadOnlyList<MachineRegistration> Machines { get; set; } = cluster.Machines;
 
     public ReplicatedNode? Running { get; private set; }
@@ -50,7 +52,11 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
             Options,
             new NodeServices
             {
-                OpenLogStore = _ => Store,
+                OpenLogStore = _ =>
+                {
+                    OnOpeningStore?.Invoke();
+                    return Store;
+                },
                 Disk = new MeteredDisk(Disk, Space),
                 Transport = Transport = new CountingTransport(cluster.Network.CreateTransport(Address)),
                 Scheduler = Measuring ?? (IScheduler)Actors,
