@@ -24,6 +24,16 @@ internal sealed class CallIntake(NodeParts parts)
             RefuseUnknown(request);
     }
 
+    /// <summary>Passes an admitted call, or a barrier, to the group's shard.</summary>
+    public void Post(GroupReplica replica, NodeRequest request)
+    {
+        if (!replica.Shard.TryPost(replica, request))
+            replica.Parts.Completions.Refuse(
+                request,
+                _node.IsStopped ? ReplyStatus.NodeStopped : ReplyStatus.Overloaded,
+                _node.IsStopped ? _node.StopSentence : "The group's queue is full.");
+    }
+
     /// <summary>Refuses a call that wasn't admitted.</summary>
     public static void Refuse(NodeRequest request, ReplyStatus status, string message)
     {
@@ -61,11 +71,8 @@ internal sealed class CallIntake(NodeParts parts)
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
             Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} calls are under way on this node.");
-        else if (!replica.Parts.Incoming.TryAnswerAtOnce(request) && !replica.Shard.TryPost(replica, request))
-            replica.Parts.Completions.Refuse(
-                request,
-                _node.IsStopped ? ReplyStatus.NodeStopped : ReplyStatus.Overloaded,
-                _node.IsStopped ? _node.StopSentence : "The group's queue is full.");
+        else if (!replica.Parts.Incoming.TryAnswerAtOnce(request))
+            Post(replica, request);
     }
 
     /// <summary>Refuses commands that can't be decoded or replicated, because they must never enter a log.</summary>

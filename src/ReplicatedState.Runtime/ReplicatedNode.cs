@@ -338,15 +338,12 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
     internal bool Serves(string? machine) => Serving(machine) is not null;
 
-    /// <inheritdoc cref="Queries.TryAnswerOwn"/>
-    internal bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
-    {
-        if (Serving(machine) is { } replica && _state != NodeState.Stopping && !_parts!.Node.IsStopped)
-            return replica.Parts.Queries.TryAnswerOwn(query, out reply, out body);
-        reply = default;
-        body = default;
-        return false;
-    }
+    /// <summary>The replica that answers this process's queries of a machine without calls; null if there is none. Any thread.</summary>
+    internal GroupReplica? TakingQueries(string? machine) =>
+        Serving(machine) is { } replica && _state != NodeState.Stopping && !_parts!.Node.IsStopped ? replica : null;
+
+    /// <summary>Has the leader confirm a barrier. It ends with a reply in any case. Any thread.</summary>
+    internal void Confirm(GroupReplica replica, QueryBarrier barrier) => _calls!.Post(replica, barrier);
 
     private GroupReplica? Serving(string? machine)
     {

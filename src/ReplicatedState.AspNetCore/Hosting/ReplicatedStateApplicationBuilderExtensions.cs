@@ -214,7 +214,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
             configuration.Addresses.AdvertisedPeer, provider.GetRequiredService<IRequestSink>(), provider.GetRequiredService<IClock>());
         var others = new GrpcEndpointFactory(options, provider.GetService<ILoggerFactory>());
         ReplicatedNode node = provider.GetRequiredService<ReplicatedNode>();
-        options.OwnNode = new OwnNode(node);
+        options.OwnNode = new OwnNode(node, provider.GetRequiredService<IClock>());
         return new InProcessClient(options, new ReplicatedStateClient(options, new InProcessEndpointFactory(node, self, others)));
     });
 

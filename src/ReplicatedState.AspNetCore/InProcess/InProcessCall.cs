@@ -14,7 +14,6 @@ internal sealed class InProcessCall : NodeRequest
     private const int OwnBytes = 512;
     private static readonly object Answered = new();
     private static readonly object Cancelled = new();
-    private static readonly EndpointReply NoMemory = EndpointReply.Lost("the process has no memory for the reply");
     private readonly PayloadSlab _own = new(new byte[OwnBytes]);
     private EndpointReply _reply;
 
@@ -38,15 +37,7 @@ internal sealed class InProcessCall : NodeRequest
     /// <inheritdoc/>
     public override void Complete(in NodeReply reply)
     {
-        try
-        {
-            _reply = Copy(reply);
-        }
-        catch (OutOfMemoryException)
-        {
-            _reply = NoMemory; // nothing else would end the call
-        }
-
+        _reply = NodeReplies.Copy(reply);
         object? waiter = Interlocked.Exchange(ref _waiter, Answered);
         if (waiter is PendingReply pending)
             pending.Settle(TakeReply());
@@ -106,20 +97,4 @@ internal sealed class InProcessCall : NodeRequest
         ObjectPool<InProcessCall>.Return(this, PooledMax);
         return reply;
     }
-
-    private static EndpointReply Copy(in NodeReply reply) => new()
-    {
-        Delivery = Delivery.Answered,
-        Status = reply.Status,
-        Body = ReplyBuffer.Copy(reply.Body),
-        Index = reply.Index,
-        Term = reply.Term,
-        Code = reply.Code,
-        Message = reply.Message,
-        LeaderName = reply.LeaderName,
-        LeaderAddress = reply.LeaderAddress,
-        Group = reply.Group,
-        Epoch = reply.Epoch,
-        Cursor = reply.Cursor,
-    };
 }

@@ -2,11 +2,12 @@ using ReplicatedState.Client;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.AspNetCore.InProcess;
 
 /// <summary>The node of this process, as its own client sees it.</summary>
-internal sealed class OwnNode(ReplicatedNode node) : IOwnNode
+internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 {
     public ClusterIdentity Cluster => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
 
@@ -18,23 +19,16 @@ internal sealed class OwnNode(ReplicatedNode node) : IOwnNode
 
     public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
     {
-        if (!node.TryQuery(machine, query, out NodeReply answer, out ReplyBuffer body))
+        if (node.TakingQueries(machine) is { } replica
+            && replica.Parts.Queries.TryAnswerOwn(query, index: 0, arrivedUs: null, out NodeReply answer, out ReplyBuffer body))
         {
-            reply = default;
-            return false;
+            reply = NodeReplies.Convert(answer, body);
+            return true;
         }
 
-        reply = new EndpointReply
-        {
-            Delivery = Delivery.Answered,
-            Status = answer.Status,
-            Body = body,
-            Index = answer.Index,
-            Code = answer.Code,
-            Message = answer.Message,
-            Group = answer.Group,
-            Epoch = answer.Epoch,
-        };
-        return true;
+        reply = default;
+        return false;
     }
+
+    public ISharedReads CreateSharedReads(string? machine) => new SharedReads(() => node.TakingQueries(machine), node.Confirm, clock);
 }

@@ -61,6 +61,10 @@ internal sealed class MachineChannel(
 
     public ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
     {
+        if (consistency.Level == ConsistencyLevel.Linearizable
+            && SharedReadCall.TryBegin(environment, route, request, cancellationToken) is { } first)
+            return SharedReadCall.AwaitAsync(first, environment, route, seen, request, cancellationToken);
+
         // A local query waits for nothing, and preparing for retries and replies would take longer than answering it.
         if (consistency.Level != ConsistencyLevel.Local
             || environment.Options.OwnNode is not { } node

@@ -22,6 +22,7 @@ internal sealed class MachineRoute
         Sessions = new SessionPool(OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None));
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
+        SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
     }
 
     /// <summary>The name of the machine instance; null if the cluster hosts only one.</summary>
@@ -53,6 +54,9 @@ internal sealed class MachineRoute
 
     /// <summary>The pooled query calls.</summary>
     public CallPool<QueryCall> Queries { get; }
+
+    /// <summary>The own node's path for linearizable queries; null outside a node's process.</summary>
+    public ISharedReads? SharedReads { get; }
 
     /// <summary>The commands that their callers have cancelled.</summary>
     public CancelledCalls CancelledCommands { get; }

@@ -13,7 +13,9 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
-    private bool _wasSent;
+
+    /// <summary>Whether the call has made an attempt.</summary>
+    public bool WasSent { get; set; }
 
     /// <summary>Whether the result is a sequence to be returned in pages.</summary>
     public bool InPages { get; set; }
@@ -25,7 +27,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         get
         {
             (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
-            return preferred != own && !_wasSent && OwnNodeAnswersAlone ? own : preferred;
+            return preferred != own && !WasSent && OwnNodeAnswersAlone ? own : preferred;
         }
     }
 
@@ -48,7 +50,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     public void Begin(RequestBuffer request, ReadConsistency consistency, SeenHistory seen)
     {
         _request = request;
-        _wasSent = false;
+        WasSent = false;
         _ownSession = consistency == ReadConsistency.Session;
         _consistency = _ownSession ? ReadConsistency.AtLeast(seen.Token) : consistency;
         Seen = seen;
@@ -60,8 +62,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
-        TimeSpan remaining = _wasSent ? Remaining : Lifetime; // the first attempt follows at once, and needn't read the clock
-        _wasSent = true;
+        TimeSpan remaining = WasSent ? Remaining : Lifetime; // the first attempt follows at once, and needn't read the clock
+        WasSent = true;
         ValueTask<EndpointReply> reply = endpoint.SendAsync(
             new ClientRequest
             {

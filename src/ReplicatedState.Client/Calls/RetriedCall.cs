@@ -21,7 +21,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private int _overloaded;
     private bool _lacksLeader;
     private bool _wasWoken;
-    private long _startedAt = environment.Options.TimeProvider.GetTimestamp();
+
+    /// <summary>The timestamp from which <see cref="Lifetime"/> counts.</summary>
+    public long StartedAt { get; set; } = environment.Options.TimeProvider.GetTimestamp();
 
     /// <summary>Records the state that the call has seen; null if it isn't needed.</summary>
     protected SeenHistory? Seen { get; set; }
@@ -32,7 +34,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public abstract TimeSpan Lifetime { get; }
 
     /// <summary>The remaining part of <see cref="Lifetime"/>.</summary>
-    public TimeSpan Remaining => Lifetime - Environment.Options.TimeProvider.GetElapsedTime(_startedAt);
+    public TimeSpan Remaining => Lifetime - Environment.Options.TimeProvider.GetElapsedTime(StartedAt);
 
     /// <summary>True if an earlier attempt may have been executed, or may still be executed.</summary>
     protected bool MayHaveExecuted { get; set; }
@@ -62,9 +64,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     protected virtual CancelledCalls? Cancelled => null;
 
     /// <summary>Restarts the measurement of the call's duration.</summary>
-    protected void Restart() => _startedAt = Environment.Options.TimeProvider.GetTimestamp();
+    protected void Restart() => StartedAt = Environment.Options.TimeProvider.GetTimestamp();
 
-    protected static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+    public static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
     /// <summary>Makes one attempt and evaluates its reply.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call, or its lifetime is over.</exception>

@@ -19,4 +19,7 @@ internal interface IOwnNode
 
     /// <summary>Runs a query at <see cref="ReadConsistency.Local"/> on this thread. False if it has to be sent as a call.</summary>
     bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply);
+
+    /// <summary>Creates the path for a machine's linearizable queries; null if all of them are calls.</summary>
+    ISharedReads? CreateSharedReads(string? machine);
 }

@@ -18,6 +18,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     private CancellationTokenRegistration _watch;
     private bool _watched;
     private bool _kept;
+    private bool _isSettled;
 
     private PendingReply()
     {
@@ -67,6 +68,31 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         Finish();
     }
 
+    /// <summary>With <see cref="SettleOnCancellation"/>: whether the caller has cancelled, or <see cref="TrySettle"/> was called.</summary>
+    internal bool IsSettled => Volatile.Read(ref _isSettled);
+
+    /// <summary>
+    /// For an endpoint without a table: a cancellation settles the attempt, unless <see cref="TrySettle"/> came first. A cancelled object
+    /// is never reused, so the endpoint may keep it until it has the reply.
+    /// </summary>
+    internal void SettleOnCancellation(CancellationToken token) => Watch(
+        static (state, cancelled) =>
+        {
+            var pending = (PendingReply)state!;
+            if (!Interlocked.Exchange(ref pending._isSettled, true))
+                pending.SettleCancelled(cancelled);
+        },
+        token);
+
+    /// <summary>Completes the attempt with its outcome. False if the caller has cancelled it.</summary>
+    internal bool TrySettle(in EndpointReply reply)
+    {
+        if (Interlocked.Exchange(ref _isSettled, true))
+            return false;
+        Settle(reply);
+        return true;
+    }
+
     private void Finish()
     {
         // A callback that is already running still refers to this object. The object then keeps its id and is not reused: the callback must
@@ -112,6 +138,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         _cancelled = null;
         _watch = default;
         _watched = false;
+        _isSettled = false;
         Owner = null;
         Deadline = long.MaxValue;
         ObjectPool<PendingReply>.Return(this, PooledMax);

@@ -12,7 +12,8 @@ using ReplicatedState.Integration.Nodes;
 namespace ReplicatedState.AspNetCore.Tests.Administration;
 
 /// <summary>Several nodes of the shop in this process, each with its own ports and directory, asked over HTTP.</summary>
-internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configure = null) : IAsyncDisposable
+internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configure = null, Action<ReplicatedStateBuilder>? machines = null)
+    : IAsyncDisposable
 {
     public static readonly string[] Founders = ["n1", "n2", "n3"];
     private readonly string _directory = Directory.CreateTempSubdirectory("shops-").FullName;
@@ -21,9 +22,10 @@ internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configu
     private readonly HttpClient _http = new();
 
     /// <summary>Starts three nodes and waits until all of them take calls.</summary>
-    public static async Task<ShopCluster> FormAsync(Action<WebApplicationBuilder, string>? configure = null)
+    public static async Task<ShopCluster> FormAsync(
+        Action<WebApplicationBuilder, string>? configure = null, Action<ReplicatedStateBuilder>? machines = null)
     {
-        var cluster = new ShopCluster(configure);
+        var cluster = new ShopCluster(configure, machines);
         foreach (string name in Founders)
             await cluster.StartAsync(name);
         foreach (string name in Founders)
@@ -44,7 +46,7 @@ internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configu
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         configure?.Invoke(builder, name);
-        builder.AddReplicatedState(consensus =>
+        ReplicatedStateBuilder state = builder.AddReplicatedState(consensus =>
         {
             consensus.NodeId = name;
             consensus.BindAddr = "127.0.0.1";
@@ -53,7 +55,8 @@ internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configu
             consensus.Storage.LowSpace = 0;
             foreach (string peer in Founders.Append(name).Distinct())
                 consensus.Peers.Add(new PeerEntry { Id = peer, Address = "127.0.0.1", Port = PortsOf(peer).Peer });
-        }).AddStateMachine<Shop>();
+        });
+        (machines ?? (static added => added.AddStateMachine<Shop>()))(state);
         WebApplication app = builder.Build();
         app.MapReplicatedState();
         app.MapReplicatedStateCalls();

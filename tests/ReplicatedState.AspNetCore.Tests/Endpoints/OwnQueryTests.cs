@@ -84,7 +84,7 @@ public sealed class OwnQueryTests : IAsyncLifetime
     [Fact]
     public void A_stopped_node_answers_no_query()
     {
-        var own = new InProcess.OwnNode(_node);
+        var own = new InProcess.OwnNode(_node, _host.Services.GetRequiredService<Runtime.Scheduling.IClock>());
         using RequestBuffer query = RequestBuffer.Rent();
         var writer = new MessagePack.MessagePackWriter(query);
         DividerWire.ByQuery.Write(ref writer, 1);

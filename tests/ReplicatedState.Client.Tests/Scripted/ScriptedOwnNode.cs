@@ -11,6 +11,10 @@ internal sealed class ScriptedOwnNode : IOwnNode
 
     public bool IsServing { get; set; }
 
+    public ISharedReads? SharedReads { get; init; }
+
+    public ISharedReads? CreateSharedReads(string? machine) => SharedReads;
+
     public bool Leads(string? machine) => false;
 
     public bool Serves(string? machine) => IsServing;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -38,7 +39,8 @@ public sealed partial class SlowMachineTests
         TestCall[] reads = [Query(ReadConsistency.Local), Query(ReadConsistency.Session), Call(RequestKind.Watch, [.. watch.WrittenSpan])];
 
         await Task.Run(() => Array.ForEach(reads, node.Submit)).WaitAsync(Patience);
-        Assert.False(node.TryQuery(TestCluster.Machine, Tally.TotalOf("a"), out _, out _));
+        GroupReplica replica = node.RunningParts.Groups.Find(TestCluster.Machine)!;
+        Assert.False(replica.Parts.Queries.TryAnswerOwn(Tally.TotalOf("a"), index: 0, arrivedUs: null, out _, out _));
         await AnsweredAsync(node, new TestCall { Kind = RequestKind.Command, Machine = Other, Payload = Payload.Of(Tally.Add("a", 1)) });
 
         Assert.DoesNotContain(reads, static read => read.IsComplete);

@@ -193,14 +193,17 @@ internal sealed class GroupMachineSlot
         }
     }
 
-    /// <summary>The same with the result in pooled memory. Null, without waiting, if the machine is missing, busy or distrusted.</summary>
-    public ReplyStatus? TryQuery(ReadOnlyMemory<byte> query, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
+    /// <summary>
+    /// The same with the result in pooled memory. Null, without waiting, if the machine is missing, busy, distrusted or behind the index.
+    /// </summary>
+    public ReplyStatus? TryQuery(
+        ReadOnlyMemory<byte> query, ulong index, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
     {
         (body, code, message, applied) = (default, null, null, 0);
         if (Readable is not { } current)
             return null;
         using MachineHold hold = current.TryHold();
-        if (hold.IsBusy || Objection is not null)
+        if (hold.IsBusy || Objection is not null || current.Machine.AppliedIndex < index)
             return null;
         applied = current.Machine.AppliedIndex;
         var reader = new MessagePackReader(query);

@@ -37,8 +37,12 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
     public void Complete(NodeRequest request, in NodeReply reply)
     {
         request.ReleasePayload();
-        admission.Leave();
-        Count(request, reply);
+        if (request is not QueryBarrier)
+        {
+            admission.Leave();
+            Count(request, reply);
+        }
+
         try
         {
             request.Complete(reply with { Group = group.Value, Epoch = node.Identity.Epoch });
@@ -75,10 +79,16 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
 
     public void OutcomeUnknown(NodeRequest request, string message) => Refuse(request, ReplyStatus.OutcomeUnknown, message);
 
-    /// <summary>Counts a query that was answered without a request.</summary>
+    /// <summary>Admits a query without a request. A refusal isn't counted, because the query is submitted then.</summary>
+    public bool TryAdmitOwn() => admission.TryEnter();
+
+    public void ReleaseOwn() => admission.Leave();
+
+    /// <summary>Counts a query that has ended without a request.</summary>
     public void CountQuery(ReplyStatus status, long tookUs)
     {
-        Statistics.Count(status, tookUs);
+        if (status != ReplyStatus.NotLeader)
+            Statistics.Count(status, tookUs);
         telemetry.Measure(RequestKind.Query, status, tookUs);
     }
 

@@ -31,43 +31,6 @@ internal sealed partial class Queries
         }
     }
 
-    /// <summary>
-    /// Answers a local query of this process without a <see cref="NodeRequest"/>. False if it has to be submitted: to be traced, to wait,
-    /// or because the machine refuses to run it. Any thread.
-    /// </summary>
-    /// <param name="query">The encoded query.</param>
-    /// <param name="reply">The reply without its body.</param>
-    /// <param name="body">The result, which the caller disposes.</param>
-    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, out NodeReply reply, out ReplyBuffer body)
-    {
-        reply = default;
-        body = default;
-        long beganUs = node.Clock.MonotonicUs;
-        if (!_pace.Allows(beganUs) || (Tracing.Source.HasListeners() && node.Options.Telemetry.TraceSampleRate is not null))
-            return false;
-
-        // The query's culture is an async-local, and no async method lies between here and the caller.
-        ExecutionContext? context = ExecutionContext.Capture();
-        ReplyStatus? status = machine.TryQuery(query, out body, out string? code, out string? message, out ulong applied);
-        if (context is not null)
-            ExecutionContext.Restore(context);
-        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
-            return false;
-        long tookUs = node.Clock.MonotonicUs - beganUs;
-        _pace.Count(beganUs, tookUs);
-        completions.CountQuery(status.Value, tookUs);
-        reply = new NodeReply
-        {
-            Status = status.Value,
-            Code = code,
-            Message = message,
-            Index = applied,
-            Group = group.Id.Value,
-            Epoch = node.Identity.Epoch,
-        };
-        return true;
-    }
-
     private bool TryAnswerFrom(ulong index, NodeRequest query)
     {
         using FrameBuffer body = FrameBuffer.Rent();

@@ -25,6 +25,7 @@ internal sealed partial class Queries(
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
     {
+        (query as QueryBarrier)?.Close();
         ReadConsistency consistency = query.Consistency;
         switch (consistency.Level)
         {
@@ -90,6 +91,13 @@ internal sealed partial class Queries(
         {
             (code, message, applied) = (null, "The caller stopped waiting before the machine was free for the query.", 0);
             return ReplyStatus.DeadlineExceeded;
+        }
+
+        if (query is QueryBarrier)
+        {
+            // While the machine is lent, this is the index at which the shard found the barrier ready, or a later one.
+            (code, message, applied) = (null, null, machine.Applied);
+            return ReplyStatus.Ok;
         }
 
         if (query.InPages)

@@ -1,0 +1,122 @@
+using ReplicatedState.Client;
+using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+
+namespace ReplicatedState.AspNetCore.InProcess;
+
+/// <summary>
+/// Gathers this process's linearizable queries of one machine behind barriers. The shard confirms a barrier without touching its queries,
+/// and one work item of the thread pool answers them and continues their callers.
+/// </summary>
+/// <param name="find">Returns the machine's replica; null while the node wants its queries as calls.</param>
+/// <param name="confirm">Passes a barrier to the replica's shard.</param>
+/// <param name="clock">The node's clock.</param>
+internal sealed class SharedReads(Func<GroupReplica?> find, Action<GroupReplica, QueryBarrier> confirm, IClock clock) : ISharedReads
+{
+    /// <summary>A barrier has the deadline of its first query. If the shard is slow to take it, later queries get another one.</summary>
+    private const long OpenMsMax = 50;
+
+    private readonly Lock _gate = new();
+    private Barrier? _open;
+
+    public PendingReply? TryBegin(ReadOnlyMemory<byte> query, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        if (find() is not { } replica || !replica.Parts.Queries.TryAdmitBehindBarrier(out long arrivedUs))
+            return null;
+        long deadlineMs = clock.MonotonicMs + (long)timeout.TotalMilliseconds;
+        PendingReply pending = PendingReply.Rent();
+        pending.SettleOnCancellation(cancellationToken);
+        Barrier? opened = null;
+        lock (_gate)
+        {
+            if (_open is null || _open.Replica != replica || deadlineMs - _open.DeadlineMs > OpenMsMax)
+                _open = opened = Barrier.Open(this, replica, deadlineMs);
+            _open.Queries.Add(new WaitingQuery(pending, query, arrivedUs));
+        }
+
+        if (opened is not null)
+            confirm(replica, opened);
+        return pending;
+    }
+
+    private void Close(Barrier barrier)
+    {
+        lock (_gate)
+        {
+            if (_open == barrier)
+                _open = null;
+        }
+    }
+
+    private readonly record struct WaitingQuery(PendingReply Pending, ReadOnlyMemory<byte> Query, long ArrivedUs);
+
+    private sealed class Barrier : QueryBarrier, IThreadPoolWorkItem
+    {
+        private const int PooledMax = 64;
+        private static readonly EndpointReply HandedBack = EndpointReply.NotSent("the query has to be submitted");
+        private SharedReads? _owner;
+        private EndpointReply _outcome;
+
+        public GroupReplica? Replica { get; private set; }
+
+        /// <summary>Grows under the owner's lock until <see cref="Close"/>. Other threads read it only afterwards.</summary>
+        public List<WaitingQuery> Queries { get; } = [];
+
+        internal override bool IsAbandoned => Queries.TrueForAll(static waiting => waiting.Pending.IsSettled);
+
+        public static Barrier Open(SharedReads owner, GroupReplica replica, long deadlineMs)
+        {
+            Barrier barrier = ObjectPool<Barrier>.Take() ?? new Barrier();
+            (barrier._owner, barrier.Replica, barrier.DeadlineMs) = (owner, replica, deadlineMs);
+            return barrier;
+        }
+
+        public override void Close() => _owner!.Close(this);
+
+        public override void Complete(in NodeReply reply)
+        {
+            Close(); // a barrier can be refused before the shard has taken it
+            _outcome = NodeReplies.Copy(reply);
+            SettledReplies.Shared.Add(this);
+        }
+
+        public void Execute()
+        {
+            Queries queries = Replica!.Parts.Queries;
+            foreach (WaitingQuery waiting in Queries)
+            {
+                EndpointReply reply = Answer(queries, waiting);
+                queries.Release();
+                if (!waiting.Pending.TrySettle(reply))
+                    reply.Body.Dispose();
+            }
+
+            Queries.Clear();
+            (_owner, Replica, _outcome) = (null, null, default);
+            ObjectPool<Barrier>.Return(this, PooledMax);
+        }
+
+        private EndpointReply Answer(Queries queries, in WaitingQuery waiting)
+        {
+            if (_outcome.Delivery != Delivery.Answered)
+                return _outcome;
+            if (_outcome.Status != ReplyStatus.Ok || waiting.Pending.IsSettled)
+            {
+                queries.CountRefused(_outcome.Status == ReplyStatus.Ok ? ReplyStatus.DeadlineExceeded : _outcome.Status, waiting.ArrivedUs);
+                return _outcome;
+            }
+
+            try
+            {
+                return queries.TryAnswerOwn(waiting.Query, _outcome.Index, waiting.ArrivedUs, out NodeReply reply, out ReplyBuffer body)
+                    ? NodeReplies.Convert(reply, body)
+                    : HandedBack;
+            }
+            catch (OutOfMemoryException)
+            {
+                return HandedBack; // on a thread of the pool, it would end the process
+            }
+        }
+    }
+}
