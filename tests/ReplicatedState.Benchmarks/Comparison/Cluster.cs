@@ -27,8 +27,7 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
     {
         "etcd" => step.Protocol == Protocol.Unary,
         "hashicorp" => step.Protocol == Protocol.Own && step.Operation != Operation.Leased,
-        "unsynced" => step.Protocol != Protocol.Own && step.Operation == Operation.Writes,
-        "direct" => step.Protocol != Protocol.Own && step.Operation != Operation.Local,
+        "unsynced" or "direct" => step.Protocol != Protocol.Own && step.Operation == Operation.Writes,
         "dotnext" or "kommander" or "bare" or "unreplicated" => step.Protocol != Protocol.Own,
         _ => true,
     };

@@ -3,24 +3,24 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>One call of <see cref="DirectKv"/>. Its result is the reply's body; null if the call failed.</summary>
-internal sealed class DirectCall(Action<DirectCall> onAnswered) : NodeRequest, IValueTaskSource<byte[]?>
+/// <summary>One write of <see cref="DirectKv"/>. Its result says whether it succeeded.</summary>
+internal sealed class DirectCall(Action<DirectCall> onAnswered) : NodeRequest, IValueTaskSource<bool>
 {
-    private ManualResetValueTaskSourceCore<byte[]?> _core;
-    private byte[]? _body;
+    private ManualResetValueTaskSourceCore<bool> _core;
+    private bool _isOk;
 
-    public ValueTask<byte[]?> Task => new(this, _core.Version);
+    public ValueTask<bool> Task => new(this, _core.Version);
 
     public override void Complete(in NodeReply reply)
     {
-        _body = reply.Status != ReplyStatus.Ok ? null : Kind == RequestKind.Query ? reply.Body.ToArray() : [];
+        _isOk = reply.Status == ReplyStatus.Ok;
         onAnswered(this);
     }
 
     /// <summary>Runs the caller on this thread.</summary>
-    public void Continue() => _core.SetResult(_body);
+    public void Continue() => _core.SetResult(_isOk);
 
-    public byte[]? GetResult(short token) => _core.GetResult(token);
+    public bool GetResult(short token) => _core.GetResult(token);
 
     public ValueTaskSourceStatus GetStatus(short token) => _core.GetStatus(token);
 

@@ -11,8 +11,8 @@ using ReplicatedState.Serialization;
 namespace ReplicatedState.Benchmarks;
 
 /// <summary>
-/// Submits calls to the node without the client, to show the most that a faster client could gain. It has no sessions, retries, redirects,
-/// deadlines or cancellation, so no application should work like this.
+/// Submits writes to the node without the client, to show the most that a faster client could gain. It has no sessions, retries,
+/// redirects, deadlines or cancellation, so no application should work like this.
 /// </summary>
 internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
 {
@@ -38,35 +38,24 @@ internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
     }
 
     protected override async ValueTask<PutRes> PutAsync(PutReq request) =>
-        new() { Id = request.Id, Ok = await SubmitAsync(request.Key, request.Value) is not null };
-
-    protected override async ValueTask<GetRes> GetAsync(GetReq request)
-    {
-        if (!request.Linearizable)
-            return await base.GetAsync(request);
-        byte[] body = await SubmitAsync(request.Key, null) ?? throw Unavailable("The node refused the read.");
-        return Answer(request, new MessagePackReader(body).ReadBytes() is { } value ? UnsafeByteOperations.UnsafeWrap(value.First) : null);
-    }
+        new() { Id = request.Id, Ok = await SubmitAsync(request.Key, request.Value) };
 
     private static StateMachineManifest ManifestOf<T>()
         where T : class, IReplicatedStateMachine<T> => T.Manifest;
 
-    /// <summary>Writes the value, or reads the key if there is none.</summary>
-    private ValueTask<byte[]?> SubmitAsync(ByteString key, ByteString? value)
+    private ValueTask<bool> SubmitAsync(ByteString key, ByteString value)
     {
         ArrayBufferWriter<byte> scratch = _scratch ??= new ArrayBufferWriter<byte>();
         scratch.ResetWrittenCount();
         var writer = new MessagePackWriter(scratch);
-        CallFormat.WriteHeader(ref writer, (value is null ? Manifest.Queries : Manifest.Commands)[0].Id, value is null ? 1 : 2);
+        CallFormat.WriteHeader(ref writer, Manifest.Commands[0].Id, 2);
         writer.WriteString(key.Span);
-        if (value is not null)
-            writer.Write(value.Span);
+        writer.Write(value.Span);
         writer.Flush();
         var call = new DirectCall(_onAnswered)
         {
-            Kind = value is null ? RequestKind.Query : RequestKind.Command,
+            Kind = RequestKind.Command,
             Machine = Manifest.Name,
-            Consistency = ReadConsistency.Linearizable,
             Payload = Payload.Of(scratch.WrittenSpan.ToArray()),
         };
         _node.Submit(call);
