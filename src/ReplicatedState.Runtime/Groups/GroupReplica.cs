@@ -91,6 +91,7 @@ internal sealed class GroupReplica
         _core.Tick();
         Parts.Proposals.Expire(nowMs);
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
+        Parts.Reads.RedirectStalled(_core, nowMs);
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
         Parts.Succession.Look(_core.Status.Applied, nowMs);

@@ -159,11 +159,33 @@ public sealed class ReadModeTests
             to == follower.Address && lane == Transport.Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
         ulong index = Add(cluster, 5);
 
-        TestCall session = follower.Query(Tally.TotalOf("a"), AtLeast(cluster, index), deadlineMs: cluster.Clock.MonotonicMs + 300);
+        TestCall session = follower.Query(Tally.TotalOf("a"), AtLeast(cluster, index), deadlineMs: cluster.Clock.MonotonicMs + 150);
         cluster.RunUntil(() => session.IsComplete, withinMs: 1000);
 
         Assert.Equal(ReplyStatus.DeadlineExceeded, session.Status);
         Assert.Contains($"before this node had applied what the session has seen: {index}", session.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(ConsistencyLevel.Linearizable)]
+    [InlineData(ConsistencyLevel.Lease)]
+    [InlineData(ConsistencyLevel.BoundedStaleness)]
+    [InlineData(ConsistencyLevel.Session)]
+    public void A_follower_that_gets_no_entries_sends_confirmed_reads_to_the_leader_after_an_election_timeout(ConsistencyLevel level)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        cluster.Network.Judge = (_, to, lane, _) =>
+            to == follower.Address && lane == Transport.Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        ulong index = Add(cluster, 5);
+
+        TestCall call = follower.Query(Tally.TotalOf("a"), Of(level, TimeSpan.FromMilliseconds(1), index));
+        cluster.RunFor(150);
+        Assert.False(call.IsComplete);
+        cluster.RunUntil(() => call.IsComplete, withinMs: 150);
+
+        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+        cluster.AssertAllCallsEnded();
     }
 
     [Theory]
