@@ -13,7 +13,7 @@ internal sealed class MachineRoute
         _environment = environment;
         Machine = machine;
         Leader = new PreferredEndpoint(environment.Directory);
-        Nearest = new PreferredEndpoint(environment.Directory);
+        Nearest = [new(environment.Directory), new(environment.Directory), new(environment.Directory)];
         Watched = new PreferredEndpoint(environment.Directory);
         LeaderSearch = new LeaderSearch(machine, Leader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
@@ -37,8 +37,8 @@ internal sealed class MachineRoute
     /// <summary>Where calls wait for a leader between their attempts. It ends when a command has reached one.</summary>
     public RetryWait LeaderWait { get; }
 
-    /// <summary>The node for queries that any node may answer from its own state.</summary>
-    public PreferredEndpoint Nearest { get; }
+    /// <summary>The nodes for the levels at which any node may answer from its own state. See <see cref="PreferredFor"/>.</summary>
+    public PreferredEndpoint[] Nearest { get; }
 
     /// <summary>The node that watches read events from.</summary>
     public PreferredEndpoint Watched { get; }
@@ -63,6 +63,15 @@ internal sealed class MachineRoute
 
     /// <summary>The same for queries. Each level counts alone, because a faulty node may still answer the weaker ones.</summary>
     public CancelledCalls CancelledQueries(ConsistencyLevel level) => _cancelledQueries[(int)level];
+
+    /// <summary>The node for queries of a level. A node that refuses one level may be the only one that answers a weaker one.</summary>
+    public PreferredEndpoint PreferredFor(ConsistencyLevel level) => level switch
+    {
+        ConsistencyLevel.Linearizable or ConsistencyLevel.Lease => Leader,
+        ConsistencyLevel.BoundedStaleness => Nearest[0],
+        ConsistencyLevel.Session => Nearest[1],
+        _ => Nearest[2],
+    };
 
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)

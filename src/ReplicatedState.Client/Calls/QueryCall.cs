@@ -31,8 +31,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         }
     }
 
-    protected override PreferredEndpoint Preferred =>
-        _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease ? route.Leader : route.Nearest;
+    protected override PreferredEndpoint Preferred => route.PreferredFor(_consistency.Level);
 
     protected override RetryWait LeaderWait => route.LeaderWait;
 

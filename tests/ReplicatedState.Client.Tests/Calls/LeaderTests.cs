@@ -81,6 +81,29 @@ public sealed class LeaderTests
         Assert.Equal(["a:1", "b:1", "b:1", "a:1"], cluster.Log.Select(sent => sent.Address));
     }
 
+    [Theory]
+    [InlineData(ConsistencyLevel.BoundedStaleness, ConsistencyLevel.Session)]
+    [InlineData(ConsistencyLevel.BoundedStaleness, ConsistencyLevel.Local)]
+    [InlineData(ConsistencyLevel.Session, ConsistencyLevel.Local)]
+    public async Task Weaker_queries_stay_at_a_node_that_refuses_stronger_ones(ConsistencyLevel stronger, ConsistencyLevel weaker)
+    {
+        var cluster = new ScriptedCluster(
+            sent => sent is { Address: "a:1", Payload: "stronger" } ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
+        await using var client = new TestClient(cluster);
+        await client.AdvanceUntilEndAsync(client.QueryAsync("stronger", Of(stronger)));
+
+        await client.QueryAsync("weaker", Of(weaker));
+
+        Assert.Equal(["a:1", "b:1", "a:1"], cluster.Log.Select(sent => sent.Address));
+
+        static ReadConsistency Of(ConsistencyLevel level) => level switch
+        {
+            ConsistencyLevel.BoundedStaleness => ReadConsistency.BoundedStaleness(TimeSpan.FromSeconds(1)),
+            ConsistencyLevel.Session => ReadConsistency.Session,
+            _ => ReadConsistency.Local,
+        };
+    }
+
     [Fact]
     public async Task A_nodes_own_client_asks_the_other_members_when_that_node_stays_without_a_leader()
     {

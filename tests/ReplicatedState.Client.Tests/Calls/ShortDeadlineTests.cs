@@ -65,6 +65,7 @@ public sealed class ShortDeadlineTests
             await client.QueryAsync("quick", ReadConsistency.Local);
         }
 
+        await client.QueryAsync("quick", ReadConsistency.Session);
         Assert.Equal("b:1", cluster.Log.Last().Address);
     }
 
