@@ -4,7 +4,7 @@
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
-# direct (journal, without the client and its sessions) and unsynced (tcp, acknowledging before it syncs).
+# direct (journal, with a session in place of the client) and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 systems=${SYSTEMS:-grpc tcp journal native direct unsynced dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}

@@ -3,17 +3,23 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>One write of <see cref="DirectKv"/>. Its result says whether it succeeded.</summary>
+/// <summary>One call of <see cref="DirectKv"/>. Its result says whether it succeeded.</summary>
 internal sealed class DirectCall(Action<DirectCall> onAnswered) : NodeRequest, IValueTaskSource<bool>
 {
     private ManualResetValueTaskSourceCore<bool> _core;
     private bool _isOk;
 
+    public DirectSession? Owner { get; set; }
+
+    /// <summary>The reply's index, which is the id of an opened session.</summary>
+    public ulong Index { get; private set; }
+
     public ValueTask<bool> Task => new(this, _core.Version);
 
     public override void Complete(in NodeReply reply)
     {
-        _isOk = reply.Status == ReplyStatus.Ok;
+        (_isOk, Index) = (reply.Status == ReplyStatus.Ok, reply.Index);
+        Owner?.Finish(Sequence);
         onAnswered(this);
     }
 

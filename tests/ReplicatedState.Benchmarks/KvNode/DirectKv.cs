@@ -11,12 +11,13 @@ using ReplicatedState.Serialization;
 namespace ReplicatedState.Benchmarks;
 
 /// <summary>
-/// Submits writes to the node without the client, to show the most that a faster client could gain. It has no sessions, retries,
-/// redirects, deadlines or cancellation, so no application should work like this.
+/// Submits writes to the node without the client, to show the most that a faster client could gain. It keeps a session, but has no
+/// retries, redirects, deadlines or cancellation, so no application should work like this.
 /// </summary>
 internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
 {
     private static readonly StateMachineManifest Manifest = ManifestOf<KeyValues>();
+    private static readonly SemaphoreSlim Opening = new(1);
 
     [ThreadStatic]
     private static ArrayBufferWriter<byte>? _scratch;
@@ -24,6 +25,7 @@ internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
     private readonly ConcurrentQueue<DirectCall> _answered = new();
     private readonly ReplicatedNode _node;
     private readonly Action<DirectCall> _onAnswered;
+    private DirectSession? _session;
     private bool _isQueued;
 
     public DirectKv(IKeyValuesClient kv, ReplicatedNode node)
@@ -37,13 +39,33 @@ internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
             call.Continue();
     }
 
-    protected override async ValueTask<PutRes> PutAsync(PutReq request) =>
-        new() { Id = request.Id, Ok = await SubmitAsync(request.Key, request.Value) };
+    protected override async ValueTask<PutRes> PutAsync(PutReq request)
+    {
+        DirectSession? session = _session ?? await OpenSessionAsync();
+        bool isOk = session is not null && await SubmitAsync(session, request.Key, request.Value);
+        if (!isOk)
+            Interlocked.CompareExchange(ref _session, null, session); // it expires while other rows are measured
+        return new PutRes { Id = request.Id, Ok = isOk };
+    }
 
     private static StateMachineManifest ManifestOf<T>()
         where T : class, IReplicatedStateMachine<T> => T.Manifest;
 
-    private ValueTask<bool> SubmitAsync(ByteString key, ByteString value)
+    private async Task<DirectSession?> OpenSessionAsync()
+    {
+        await Opening.WaitAsync();
+        if (_session is null)
+        {
+            var call = new DirectCall(_onAnswered) { Kind = RequestKind.OpenSession, Machine = Manifest.Name };
+            _node.Submit(call);
+            _session = await call.Task ? new DirectSession(call.Index) : null;
+        }
+
+        Opening.Release();
+        return _session;
+    }
+
+    private ValueTask<bool> SubmitAsync(DirectSession session, ByteString key, ByteString value)
     {
         ArrayBufferWriter<byte> scratch = _scratch ??= new ArrayBufferWriter<byte>();
         scratch.ResetWrittenCount();
@@ -58,6 +80,7 @@ internal sealed class DirectKv : ReplicatedKv, IThreadPoolWorkItem
             Machine = Manifest.Name,
             Payload = Payload.Of(scratch.WrittenSpan.ToArray()),
         };
+        session.Number(call);
         _node.Submit(call);
         return call.Task;
     }
