@@ -18,6 +18,7 @@ internal sealed partial class CallStream
     private readonly ITimer _sweep;
     private long _silentAt;
     private bool _sweeping;
+    private int _abandoned;
 
     /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
     private bool TryWithdraw(PendingReply pending)
@@ -36,12 +37,23 @@ internal sealed partial class CallStream
             if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
                 return;
             _pending.Remove(pending.Id);
+            NoteAbandoned(pending.Id);
             isWithdrawn = TryWithdraw(pending);
         }
 
         if (isWithdrawn)
             _signal.Set();
         pending.SettleCancelled(token);
+    }
+
+    /// <summary>Frees unsent calls that nobody waits for. While a node doesn't read, callers with short deadlines pile them up.</summary>
+    private void NoteAbandoned(ulong id)
+    {
+        // A search passes all waiting calls, so it is made only after a share of them has ended.
+        if (id <= _outgoing.TakenThrough || ++_abandoned <= _pending.Count / 4)
+            return;
+        _abandoned = 0;
+        _outgoing.DropUnwanted(_pending);
     }
 
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no call was waiting until now.</summary>
@@ -70,6 +82,7 @@ internal sealed partial class CallStream
             foreach (ulong id in _overdue)
             {
                 _pending.Remove(id, out PendingReply? pending);
+                NoteAbandoned(id);
                 // The call's bytes may still be queued and be sent later, so only Lost is correct.
                 pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
             }

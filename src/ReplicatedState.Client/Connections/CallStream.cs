@@ -29,7 +29,6 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private readonly Action<string>? _onMembers;
     private IDialledStream? _call;
     private ulong _lastId;
-    private ulong _handedOver;
     private int _messageSizeMax = int.MaxValue;
     private volatile string? _endReason;
     private bool _retired;
@@ -185,7 +184,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
             _endReason = reason;
             foreach ((ulong id, PendingReply pending) in _pending)
-                pending.Settle(refusal != ReplyStatus.Ok ? refused : id > _handedOver ? notSent : lost);
+                pending.Settle(refusal != ReplyStatus.Ok ? refused : id > _outgoing.TakenThrough ? notSent : lost);
             _pending.Clear();
             _outgoing.Clear();
             _sweep.Dispose();
@@ -252,7 +251,6 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
                         return;
                     message = _outgoing.Take();
                     isLast = _retired;
-                    _handedOver += (ulong)(message?.Items ?? 0);
                 }
 
                 if (message is null && isLast)

@@ -9,18 +9,22 @@ namespace ReplicatedState.Client.Wire;
 internal sealed class OutgoingBatches(int messageSizeTarget)
 {
     private const int FirstCapacity = 4096 - WireMessage.Headroom;
-    private readonly Queue<WireMessage> _full = new();
+    private readonly Queue<(WireMessage Message, ulong Last)> _full = new();
     private WireMessage? _open;
+    private ulong _appended;
 
     /// <summary>The number of waiting bytes.</summary>
     public long QueuedBytes { get; private set; }
+
+    /// <summary>The number of the last item that was taken. Items are numbered from 1.</summary>
+    public ulong TakenThrough { get; private set; }
 
     /// <summary>Reserves space for the next item. An item is never split between two messages.</summary>
     public Span<byte> Append(int size)
     {
         if (_open is not null && _open.Length + size > messageSizeTarget)
         {
-            _full.Enqueue(_open);
+            _full.Enqueue((_open, _appended));
             _open = null;
         }
 
@@ -29,20 +33,40 @@ internal sealed class OutgoingBatches(int messageSizeTarget)
         else if (_open.Room < size)
             Grow(size);
         QueuedBytes += size; // only here, because the lines above can fail for lack of memory
+        _appended++;
         return _open!.Append(size);
     }
 
     /// <summary>Takes the next message to write; null if none waits. The caller disposes it.</summary>
     public WireMessage? Take()
     {
-        if (!_full.TryDequeue(out WireMessage? next))
-        {
-            next = _open;
-            _open = null;
-        }
-
+        WireMessage? next;
+        if (_full.Count > 0)
+            (next, TakenThrough) = _full.Dequeue();
+        else
+            (next, TakenThrough, _open) = (_open, _appended, null);
         QueuedBytes -= next?.Length ?? 0;
         return next;
+    }
+
+    /// <summary>Drops the full messages in which no item's number is among the wanted ones.</summary>
+    public void DropUnwanted<T>(Dictionary<ulong, T> wanted)
+    {
+        for (int left = _full.Count; left > 0; left--)
+        {
+            (WireMessage message, ulong last) = _full.Dequeue();
+            ulong item = last - (ulong)message.Items + 1;
+            while (item <= last && !wanted.ContainsKey(item))
+                item++;
+            if (item <= last)
+            {
+                _full.Enqueue((message, last));
+                continue;
+            }
+
+            QueuedBytes -= message.Length;
+            message.Dispose();
+        }
     }
 
     /// <summary>Drops all waiting items.</summary>

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 
@@ -32,6 +33,45 @@ public sealed class CallStreamTests
 
         Assert.Equal(Delivery.Lost, (await first).Delivery);
         Assert.Equal(Delivery.NotSent, (await second).Delivery);
+    }
+
+    [Fact]
+    public async Task Cancelled_calls_dont_fill_the_queue_of_a_stream_that_sends_nothing()
+    {
+        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1024, onSilence: static () => { });
+        var large = new ClientRequest { Kind = ClientCallKind.Query, Payload = new byte[1024 * 1024] };
+        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> first));
+        for (int call = 0; call < 100; call++)
+        {
+            using var caller = new CancellationTokenSource();
+            Assert.True(stream.TrySend(large, caller.Token, out ValueTask<EndpointReply> cancelled));
+            await caller.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(cancelled.AsTask);
+        }
+
+        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> last));
+        stream.Attach(new BreakingStream());
+        await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal((Delivery.Lost, Delivery.NotSent), ((await first).Delivery, (await last).Delivery));
+    }
+
+    [Fact]
+    public void A_message_is_dropped_only_if_none_of_its_calls_is_wanted()
+    {
+        var batches = new OutgoingBatches(messageSizeTarget: 3);
+        for (byte item = 1; item <= 16; item++)
+            batches.Append(1)[0] = item;
+
+        batches.DropUnwanted(new Dictionary<ulong, bool> { [4] = true, [12] = true });
+
+        Assert.Equal(7, batches.QueuedBytes);
+        foreach (byte[] expected in new byte[][] { [4, 5, 6], [10, 11, 12], [16] })
+        {
+            using WireMessage message = batches.Take()!;
+            Assert.Equal(expected, message.Bytes.ToArray());
+            Assert.Equal(expected[^1], batches.TakenThrough);
+        }
     }
 
     [Fact]
