@@ -81,7 +81,16 @@ internal sealed class SharedReads(Func<GroupReplica?> find, Action<GroupReplica,
             SettledReplies.Shared.Add(this);
         }
 
+        /// <summary>In the pool's own context, each query would allocate another one for the invariant culture.</summary>
         public void Execute()
+        {
+            if (Replica!.Shard.Context is { } context)
+                ExecutionContext.Run(context, static barrier => ((Barrier)barrier!).AnswerAll(), this);
+            else
+                AnswerAll();
+        }
+
+        private void AnswerAll()
         {
             Queries queries = Replica!.Parts.Queries;
             foreach (WaitingQuery waiting in Queries)

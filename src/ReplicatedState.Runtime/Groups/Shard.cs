@@ -26,7 +26,6 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private readonly ShardGroups _groups;
     private readonly Lock _turn = new();
     private IWakeHandle? _wake;
-    private ExecutionContext? _context;
     private bool _leftWork;
     private long _frameBytes;
     private bool _wasCallAlone;
@@ -69,6 +68,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>Held during a turn. Whatever is owned by the shard belongs to the thread that holds it.</summary>
     public Lock Turn => _turn;
+
+    /// <summary>The context of the shard's thread, with the invariant culture and no caller's values; null before its first turn.</summary>
+    public ExecutionContext? Context { get; private set; }
 
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
@@ -141,10 +143,14 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
         // Commands run on this thread, and their results must not depend on the host's culture.
         if (!ReferenceEquals(CultureInfo.CurrentCulture, CultureInfo.InvariantCulture))
+        {
             CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+            Context = ExecutionContext.Capture();
+        }
+
         lock (_turn)
         {
-            _context ??= ExecutionContext.Capture();
+            Context ??= ExecutionContext.Capture();
             if (!_node.IsStopped)
             {
                 ReadOnlySpan<ShardMail> mails = _mailbox.Drain();
@@ -181,11 +187,11 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
             return false;
         try
         {
-            if (_context is null || _node.IsStopped)
+            if (Context is null || _node.IsStopped)
                 return false;
 
             // The turn answers other callers' queries, which must not see this caller's user, trace or log scopes.
-            ExecutionContext.Run(_context, static shard => ((Shard)shard!).TurnForCallsAndFrames(), this);
+            ExecutionContext.Run(Context, static shard => ((Shard)shard!).TurnForCallsAndFrames(), this);
             return !_leftWork;
         }
         finally

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Tests.Calls;
 using ReplicatedState.Client;
@@ -15,6 +16,7 @@ namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 public sealed class SharedReadTests : IAsyncLifetime
 {
     private readonly ConcurrentQueue<QueryBarrier> _barriers = new();
+    private readonly CultureInfo? _culture = CultureInfo.DefaultThreadCurrentCulture;
     private ShopNode _host = null!;
     private ReplicatedNode _node = null!;
     private IGaugeClient _gauge = null!;
@@ -34,7 +36,11 @@ public sealed class SharedReadTests : IAsyncLifetime
         _reader = new GaugeReader(_node, _gauge, _clock, (_, barrier) => _barriers.Enqueue(barrier));
     }
 
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    public async Task DisposeAsync()
+    {
+        CultureInfo.DefaultThreadCurrentCulture = _culture;
+        await _host.DisposeAsync();
+    }
 
     [Fact]
     public async Task A_hundred_queries_reach_the_shard_as_one_barrier_and_each_is_admitted_and_counted_once()
@@ -49,6 +55,28 @@ public sealed class SharedReadTests : IAsyncLifetime
         Assert.All(levels, level => Assert.Equal(7, level));
         Assert.Equal(before + levels.Length, Counted);
         await AdmittedAsync(0);
+    }
+
+    [Fact]
+    public async Task Queries_of_the_typed_client_allocate_nothing_in_any_culture()
+    {
+        const int Queries = 200;
+        long least = long.MaxValue;
+        CultureInfo.DefaultThreadCurrentCulture = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+
+        // The count covers the whole process, so the quietest stretch counts.
+        await Task.Run(async () =>
+        {
+            for (int stretch = 0; stretch < 50; stretch++)
+            {
+                long before = GC.GetTotalAllocatedBytes(precise: true);
+                for (int i = 0; i < Queries; i++)
+                    await _gauge.LevelAsync(Gauge.Plain);
+                least = Math.Min(least, GC.GetTotalAllocatedBytes(precise: true) - before);
+            }
+        });
+
+        Assert.InRange(least / Queries, 0, 8);
     }
 
     [Fact]
