@@ -20,7 +20,7 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
     public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
     {
         if (node.TakingQueries(machine) is { } replica
-            && replica.Parts.Queries.TryAnswerOwn(query, index: 0, arrivedUs: null, out NodeReply answer, out ReplyBuffer body))
+            && replica.Parts.Queries.TryAnswerOwn(query, wait: null, out NodeReply answer, out ReplyBuffer body))
         {
             reply = NodeReplies.Convert(answer, body);
             return true;

@@ -24,20 +24,41 @@ internal sealed class SharedReads(Func<GroupReplica?> find, Action<GroupReplica,
     {
         if (find() is not { } replica || !replica.Parts.Queries.TryAdmitBehindBarrier(out long arrivedUs))
             return null;
-        long deadlineMs = clock.MonotonicMs + (long)timeout.TotalMilliseconds;
-        PendingReply pending = PendingReply.Rent();
-        pending.SettleOnCancellation(cancellationToken);
-        Barrier? opened = null;
-        lock (_gate)
+        PendingReply pending;
+        Barrier? opened;
+        try
         {
-            if (_open is null || _open.Replica != replica || deadlineMs - _open.DeadlineMs > OpenMsMax)
-                _open = opened = Barrier.Open(this, replica, deadlineMs);
-            _open.Queries.Add(new WaitingQuery(pending, query, arrivedUs));
+            pending = PendingReply.Rent();
+            pending.SettleOnCancellation(cancellationToken);
+            opened = Join(replica, new WaitingQuery(pending, query, arrivedUs), clock.MonotonicMs + (long)timeout.TotalMilliseconds);
+        }
+        catch (OutOfMemoryException)
+        {
+            replica.Parts.Queries.Release();
+            return null;
         }
 
         if (opened is not null)
             confirm(replica, opened);
         return pending;
+    }
+
+    /// <summary>Adds a query to the open barrier. Returns the barrier if it is new.</summary>
+    private Barrier? Join(GroupReplica replica, in WaitingQuery waiting, long deadlineMs)
+    {
+        lock (_gate)
+        {
+            if (_open is not null && _open.Replica == replica && deadlineMs - _open.DeadlineMs <= OpenMsMax)
+            {
+                _open.Queries.Add(waiting);
+                return null;
+            }
+
+            // Adding can fail for lack of memory, and nobody may join a barrier that is never confirmed.
+            Barrier opened = Barrier.Open(this, replica, deadlineMs);
+            opened.Queries.Add(waiting);
+            return _open = opened;
+        }
     }
 
     private void Close(Barrier barrier)
@@ -118,7 +139,8 @@ internal sealed class SharedReads(Func<GroupReplica?> find, Action<GroupReplica,
 
             try
             {
-                return queries.TryAnswerOwn(waiting.Query, _outcome.Index, waiting.ArrivedUs, out NodeReply reply, out ReplyBuffer body)
+                var wait = new BarrierWait(_outcome.Index, waiting.ArrivedUs, DeadlineMs);
+                return queries.TryAnswerOwn(waiting.Query, wait, out NodeReply reply, out ReplyBuffer body)
                     ? NodeReplies.Convert(reply, body)
                     : HandedBack;
             }

@@ -129,6 +129,17 @@ public sealed class SharedReadTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_query_whose_deadline_passed_behind_others_doesnt_run()
+    {
+        Task<EndpointReply> reply = await _reader.BeginAsync();
+        _barriers.Single().DeadlineMs = _clock.MonotonicMs;
+
+        _barriers.Single().Complete(default);
+
+        Assert.Equal(Delivery.NotSent, (await reply).Delivery);
+    }
+
+    [Fact]
     public async Task A_cancelled_query_ends_before_its_barrier_and_the_others_are_answered()
     {
         using var caller = new CancellationTokenSource();

@@ -7,28 +7,27 @@ internal sealed partial class Queries
 {
     /// <summary>Answers a query. False if it has to be submitted: to be traced, to wait, or because the machine refuses it.</summary>
     /// <param name="query">The encoded query.</param>
-    /// <param name="index">The index that its barrier has named; 0 for a local query.</param>
-    /// <param name="arrivedUs">When it began to wait; null if it hasn't waited.</param>
+    /// <param name="wait">Null for a local query.</param>
     /// <param name="reply">The reply without its body.</param>
     /// <param name="body">The result, which the caller disposes.</param>
-    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, ulong index, long? arrivedUs, out NodeReply reply, out ReplyBuffer body)
+    public bool TryAnswerOwn(ReadOnlyMemory<byte> query, BarrierWait? wait, out NodeReply reply, out ReplyBuffer body)
     {
         reply = default;
         body = default;
         long beganUs = node.Clock.MonotonicUs;
-        if (!RunsOwn(beganUs))
+        if (!RunsOwn(beganUs) || wait?.DeadlineMs <= beganUs / 1000)
             return false;
 
         // The query's culture is an async-local, and no async method lies between here and the caller.
         ExecutionContext? context = ExecutionContext.Capture();
-        ReplyStatus? status = machine.TryQuery(query, index, out body, out string? code, out string? message, out ulong applied);
+        ReplyStatus? status = machine.TryQuery(query, wait?.Index ?? 0, out body, out string? code, out string? message, out ulong applied);
         if (context is not null)
             ExecutionContext.Restore(context);
         if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
             return false;
         long endedUs = node.Clock.MonotonicUs;
         _pace.Count(beganUs, endedUs - beganUs);
-        completions.CountQuery(status.Value, endedUs - (arrivedUs ?? beganUs));
+        completions.CountQuery(status.Value, endedUs - (wait?.ArrivedUs ?? beganUs));
         reply = new NodeReply
         {
             Status = status.Value,
