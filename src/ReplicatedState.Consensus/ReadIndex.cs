@@ -36,8 +36,9 @@ public sealed partial class RaftCore
             return;
         }
 
-        _forwardedReads.Enqueue(new ForwardedRead(context, _ticks + (ulong)_config.ElectionTicksMax, Clock.MonotonicMs));
-        Send(new Message { Kind = MessageKind.ReadIndex, To = _leader, Read = context, ByLease = mode == ReadMode.Lease });
+        var read = new ForwardedRead(context, mode, _ticks, Clock.MonotonicMs);
+        _forwardedReads.Enqueue(read);
+        AskLeader(read);
     }
 
     /// <summary>Whether this leader waits for the answers to a round. A read that is requested meanwhile waits for them too.</summary>
@@ -46,6 +47,9 @@ public sealed partial class RaftCore
     private bool IsReadRoundDue => _role == RaftRole.Leader && _pendingReads.Count > 0 && !IsConfirmingReads;
 
     private bool HasCommittedInTerm => _log.TryTermAt(_commit, out ulong term) && term == _term;
+
+    private void AskLeader(in ForwardedRead read) =>
+        Send(new Message { Kind = MessageKind.ReadIndex, To = _leader, Read = read.Context, ByLease = read.Mode == ReadMode.Lease });
 
     private void AcceptRead(in ReadContext context, ReadMode mode)
     {
@@ -180,20 +184,29 @@ public sealed partial class RaftCore
             _out.ReadsFailed.Add(read.Context);
     }
 
-    /// <summary>Fails forwarded reads after the longest election timeout: the request or its answer may be lost.</summary>
-    private void ExpireForwardedReads()
+    /// <summary>
+    /// A request or its answer may be lost. So a forwarded read is repeated, and fails after the longest election timeout. Every copy was
+    /// sent after the read arrived, so the answer to any of them is valid.
+    /// </summary>
+    private void TickForwardedReads()
     {
         _ticks++;
-        while (_forwardedReads.TryPeek(out ForwardedRead read) && read.ExpiresAtTick <= _ticks)
+        while (_forwardedReads.TryPeek(out ForwardedRead read) && _ticks - read.AskedAtTick >= (ulong)_config.ElectionTicksMax)
         {
             _forwardedReads.Dequeue();
             _out.ReadsFailed.Add(read.Context);
+        }
+
+        foreach (ForwardedRead read in _forwardedReads)
+        {
+            if ((_ticks - read.AskedAtTick) % (ulong)(_config.ElectionTicksMin / 2) == 0)
+                AskLeader(read);
         }
     }
 
     private readonly record struct PendingRead(ReadContext Context, ulong Index, ulong Round, long AskedAtMs);
 
-    private readonly record struct ForwardedRead(ReadContext Context, ulong ExpiresAtTick, long AskedAtMs);
+    private readonly record struct ForwardedRead(ReadContext Context, ReadMode Mode, ulong AskedAtTick, long AskedAtMs);
 
     private readonly struct ConfirmedRounds(RaftCore core) : JointQuorum.IValues
     {

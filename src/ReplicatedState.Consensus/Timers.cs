@@ -30,7 +30,7 @@ public sealed partial class RaftCore
             _abstainTicksLeft--;
         if (_resignedTicksLeft > 0)
             _resignedTicksLeft--;
-        ExpireForwardedReads();
+        TickForwardedReads();
         _electionElapsed++;
         if (_role == RaftRole.Leader)
             TickLeader();

@@ -106,8 +106,52 @@ public sealed class ReadIndexTests
         Assert.Equal(Context(1, 1), Assert.Single(leader.ReadsFailed));
     }
 
+    [Theory]
+    [InlineData(MessageKind.ReadIndex)]
+    [InlineData(MessageKind.ReadIndexResponse)]
+    public void A_follower_asks_again_after_half_an_election_timeout_if_a_message_of_a_read_was_lost(MessageKind lost)
+    {
+        var cluster = new TestCluster(3);
+        cluster.Elect(1);
+        int sent = 0;
+        cluster.Drop = m => m.Kind == lost && ++sent == 1;
+        cluster[2].Core.RequestRead(Context(2, 1));
+        cluster[2].Pump();
+        cluster.Tick(4);
+        Assert.Empty(cluster[2].Reads);
+
+        cluster.Tick(1);
+        Assert.Equal(Context(2, 1), Assert.Single(cluster[2].Reads).Context);
+
+        cluster.Tick(25);
+        Assert.Equal(2, sent);
+        Assert.Empty(cluster[2].ReadsFailed);
+    }
+
     [Fact]
-    public void A_read_whose_request_to_the_leader_was_lost_fails_after_a_timeout()
+    public void A_read_that_was_asked_twice_is_confirmed_once()
+    {
+        var cluster = new TestCluster(3);
+        cluster.Elect(1);
+        var late = new List<Message>();
+        cluster.Drop = m =>
+        {
+            if (m.Kind == MessageKind.ReadIndexResponse)
+                late.Add(m);
+            return m.Kind == MessageKind.ReadIndexResponse;
+        };
+        cluster[2].Core.RequestRead(Context(2, 1));
+        cluster[2].Pump();
+        cluster.Tick(5);
+
+        late.ForEach(m => cluster[2].Step(m));
+
+        Assert.Equal(2, late.Count);
+        Assert.Single(cluster[2].Reads);
+    }
+
+    [Fact]
+    public void A_read_whose_requests_to_the_leader_are_all_lost_fails_after_a_timeout()
     {
         var cluster = new TestCluster(3);
         cluster.Elect(1);
