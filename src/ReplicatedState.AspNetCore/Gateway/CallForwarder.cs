@@ -68,6 +68,7 @@ internal sealed class CallForwarder(InProcessClient nodes, IClock clock)
         Page = call.Page,
         Caller = call.Caller,
         TraceParent = call.TraceParent,
+        ResultSizeMax = (uint)call.ReplySizeMax,
         Payload = call.Payload.Memory,
         Timeout = TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs)),
     };

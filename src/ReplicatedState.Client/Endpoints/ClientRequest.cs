@@ -53,4 +53,7 @@ public readonly struct ClientRequest
     /// no limit.
     /// </summary>
     public TimeSpan Timeout { get; init; }
+
+    /// <summary>Forwarded calls: the largest result or page that the call's client accepts, in bytes; 0 for no further limit.</summary>
+    internal uint ResultSizeMax { get; init; }
 }

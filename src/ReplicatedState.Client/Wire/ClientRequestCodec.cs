@@ -29,7 +29,8 @@ internal static class ClientRequestCodec
         + ProtoWriter.SizeOfHighField(request.Cursor)
         + ProtoWriter.SizeOfHighField(request.Page)
         + ProtoWriter.SizeOfHighField(request.Caller)
-        + ProtoWriter.SizeOfHighField(request.TraceParent);
+        + ProtoWriter.SizeOfHighField(request.TraceParent)
+        + ProtoWriter.SizeOfHighField(request.ResultSizeMax);
 
     /// <summary>Writes the message. Takes exactly the bytes that <see cref="Measure"/> returns.</summary>
     public static void Write(ref ProtoWriter writer, ulong id, in ClientRequest request)
@@ -53,6 +54,7 @@ internal static class ClientRequestCodec
         writer.Field(17, request.Page);
         writer.Field(18, request.Caller);
         writer.Field(19, request.TraceParent);
+        writer.Field(20, request.ResultSizeMax);
     }
 
     private static ulong TimeoutMs(TimeSpan timeout) =>

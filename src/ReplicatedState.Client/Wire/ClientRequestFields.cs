@@ -25,6 +25,7 @@ internal ref struct ClientRequestFields
     public ulong Page;
     public ReadOnlySpan<byte> Caller;
     public ReadOnlySpan<byte> TraceParent;
+    public ulong ResultSizeMax;
 
     /// <summary>Parses a message. If a field occurs twice, the last one counts. Unknown fields are skipped.</summary>
     /// <exception cref="InvalidDataException">The bytes are no valid message.</exception>
@@ -93,6 +94,9 @@ internal ref struct ClientRequestFields
                     break;
                 case 19:
                     fields.TraceParent = reader.Bytes();
+                    break;
+                case 20:
+                    fields.ResultSizeMax = reader.Number();
                     break;
                 default:
                     reader.Skip();

@@ -9,6 +9,7 @@ namespace ReplicatedState.Transport.Clients;
 internal abstract class ClientCall : NodeRequest
 {
     private ulong _timeoutMs;
+    private ulong _resultSizeMax;
     private string? _mistake;
     private ReplyStatus _mistakeStatus;
 
@@ -18,6 +19,8 @@ internal abstract class ClientCall : NodeRequest
         Caller = caller.NameFor(this);
         if (_timeoutMs > 0)
             DeadlineMs = Math.Min(DeadlineMs, clock.MonotonicMs + (long)Math.Min(_timeoutMs, int.MaxValue));
+        if (_resultSizeMax > 0)
+            ReplySizeMax = (int)Math.Min((ulong)ReplySizeMax, _resultSizeMax);
         if (caller.RefusalOf(Kind) is { } refusal)
             Refuse(ReplyStatus.AccessDenied, refusal);
         else if (_mistake is not null)
@@ -44,7 +47,7 @@ internal abstract class ClientCall : NodeRequest
     /// <summary>Fills the call from a received message in a slab.</summary>
     protected void Fill(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {
-        _timeoutMs = fields.TimeoutMs;
+        (_timeoutMs, _resultSizeMax) = (fields.TimeoutMs, fields.ResultSizeMax);
         _mistakeStatus = RequestReader.Fill(this, fields, slab, offset, out _mistake);
     }
 

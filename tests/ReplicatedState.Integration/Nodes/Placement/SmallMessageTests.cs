@@ -26,4 +26,19 @@ public sealed class SmallMessageTests
                 .Take(Items).Select(static note => note.Value.Number).ToListAsync());
         Assert.Equal(Items, await visits.LinesAsync(Items).CountAsync());
     }
+
+    [Fact]
+    public async Task Pages_that_a_follower_forwards_fit_the_limit_of_the_client()
+    {
+        await using var trio = new ProxiedTrio();
+        await trio.StartAsync((_, consensus) =>
+        {
+            consensus.AdvertiseClient = trio.Balancer.Address;
+            consensus.Advanced.EnableReadIndex = false; // only the leader answers queries
+        });
+        trio.Balancer.Targets = [trio.BindPorts[(await trio.LeaderAsync() + 1) % 3]];
+        IVisitsClient visits = trio.Connect(trio.Balancer, static options => options.MaxMessageSize = 1024);
+
+        Assert.Equal(Items, await visits.LinesAsync(Items).CountAsync());
+    }
 }
