@@ -45,16 +45,23 @@ public sealed class SharedReadTests : IAsyncLifetime
     [Fact]
     public async Task A_hundred_queries_reach_the_shard_as_one_barrier_and_each_is_admitted_and_counted_once()
     {
-        Task<EndpointReply>[] replies = await BeginAsync(100);
-        long before = Counted;
-        await AdmittedAsync(100);
+        long[] levels = [];
+        await Eventually.HoldsAsync("a round in which no query is handed back", async () =>
+        {
+            _barriers.Clear();
+            Task<EndpointReply>[] replies = await BeginAsync(100);
+            long before = Counted;
+            await AdmittedAsync(100);
 
-        _node.Confirm(Replica, Assert.Single(_barriers));
+            _node.Confirm(Replica, Assert.Single(_barriers));
 
-        long[] levels = [.. (await Task.WhenAll(replies)).Where(IsAnswered).Select(GaugeReader.LevelOf)];
+            levels = [.. (await Task.WhenAll(replies)).Where(IsAnswered).Select(GaugeReader.LevelOf)];
+            Assert.Equal(before + levels.Length, Counted);
+            await AdmittedAsync(0);
+            return levels.Length == 100;
+        }, () => $"{levels.Length} were answered");
+
         Assert.All(levels, level => Assert.Equal(7, level));
-        Assert.Equal(before + levels.Length, Counted);
-        await AdmittedAsync(0);
     }
 
     [Fact]
