@@ -16,6 +16,8 @@ internal static class AdvancedRules
             report.Refuse("advanced.compaction_interval must not be negative");
         if (advanced.GcInterval < TimeSpan.Zero)
             report.Refuse("advanced.gc_interval must not be negative");
+        if (advanced.ReleaseMemoryAfter is { Ticks: not 0 and (< TimeSpan.TicksPerSecond or > TimeSpan.TicksPerDay) })
+            report.Refuse("advanced.release_memory_after must be between 1s and 1d; 0 means never");
         if (!advanced.EnableAutoSnapshot)
             report.Warn("advanced.enable_auto_snapshot: false lets the log grow until an operator orders a snapshot");
         if (!advanced.EnableAutoCompaction)

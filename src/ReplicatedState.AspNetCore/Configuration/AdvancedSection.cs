@@ -43,6 +43,12 @@ public sealed class AdvancedSection
     /// </summary>
     public TimeSpan GcInterval { get; set; }
 
+    /// <summary>
+    /// After the process was idle for this long, it returns free memory to the system with one blocking garbage collection. Heaps above 64
+    /// MiB are left alone. From 1 s to 1 day, or zero for never. Default: 1 minute.
+    /// </summary>
+    public TimeSpan ReleaseMemoryAfter { get; set; } = TimeSpan.FromMinutes(1);
+
     /// <summary>Whether SIGUSR1 drains the node, on Linux. Default: false, which leaves the signal to the application.</summary>
     public bool DrainOnSignal { get; set; }
 }

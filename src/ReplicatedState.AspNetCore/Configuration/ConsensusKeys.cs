@@ -66,6 +66,7 @@ internal static class ConsensusKeys
         Time("advanced.compaction_interval", o => o.Advanced.CompactionInterval, (o, v) => o.Advanced.CompactionInterval = v).Live(),
         Size("advanced.max_memory_usage", o => o.Advanced.MaxMemoryUsage, (o, v) => o.Advanced.MaxMemoryUsage = v).Live(),
         Time("advanced.gc_interval", o => o.Advanced.GcInterval, (o, v) => o.Advanced.GcInterval = v).Live(),
+        Time("advanced.release_memory_after", o => o.Advanced.ReleaseMemoryAfter, (o, v) => o.Advanced.ReleaseMemoryAfter = v),
 
         Switch("upgrade.auto_activate", o => o.UpgradeAutoActivate ?? false, (o, v) => o.UpgradeAutoActivate = v),
 

@@ -155,6 +155,11 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddHostedService<NodeService>();
         services.AddHostedService<DiscoveryService>();
         services.AddHostedService<DrainSignal>().AddHostedService<SystemdNotifier>();
+        services.AddHostedService(static provider => new IdleMemoryRelease(
+            provider.GetRequiredService<NodeConfiguration>().Options,
+            new ProcessMemory(),
+            TimeProvider.System,
+            provider.GetRequiredService<ILogger<IdleMemoryRelease>>()));
         services.AddSingleton<BackupSchedule>().AddHostedService(static provider => provider.GetRequiredService<BackupSchedule>());
     }
 

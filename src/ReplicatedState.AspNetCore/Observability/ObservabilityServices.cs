@@ -38,6 +38,7 @@ internal static class ObservabilityServices
         AddTolerantLogger<ConfigurationReload>(services);
         AddTolerantLogger<DrainSignal>(services);
         AddTolerantLogger<SystemdNotifier>(services);
+        AddTolerantLogger<IdleMemoryRelease>(services);
     }
 
     private static void AddTolerantLogger<TCategory>(IServiceCollection services) =>

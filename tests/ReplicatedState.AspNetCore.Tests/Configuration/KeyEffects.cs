@@ -61,6 +61,7 @@ internal static class KeyEffects
         new("advanced.compaction_interval", "1h", e => e.Node.Advanced.CompactionIntervalMs, 3_600_000L),
         new("advanced.max_memory_usage", "1GiB", e => e.Node.Advanced.MemoryBytesMax, 1L << 30),
         new("advanced.gc_interval", "5m", e => e.Node.Advanced.MaintenanceIntervalMs, 300_000L),
+        new("advanced.release_memory_after", "7s", e => e.Configuration.Options.Advanced.ReleaseMemoryAfter.Seconds, 7),
 
         new("upgrade.auto_activate", "true", e => e.Node.Upgrade.AutoActivate, true),
 

@@ -66,6 +66,15 @@ for (int round = 1; round <= rounds; round++)
     await MeasureRestAsync(TimeSpan.FromSeconds(10));
 }
 
+if (Step.All.All(steps.Contains))
+{
+    // Longer than the two minutes after which Go, and this project, have collected the garbage of an idle process.
+    Console.Error.WriteLine("resting for three minutes");
+    await Task.Delay(TimeSpan.FromMinutes(3));
+    foreach (Cluster cluster in clusters)
+        table.Add("MiB after three idle minutes", cluster, cluster.Memory >> 20);
+}
+
 table.Print();
 ratios.Print();
 if (Environment.GetEnvironmentVariable("PROFILE") is { Length: > 0 } profiled)

@@ -1,0 +1,20 @@
+namespace ReplicatedState.AspNetCore.Hosting;
+
+/// <summary>What <see cref="IdleMemoryRelease"/> needs of the process.</summary>
+internal interface IProcessMemory
+{
+    /// <summary>The CPU time of all threads since the start.</summary>
+    TimeSpan CpuTime { get; }
+
+    /// <summary>The managed bytes that were allocated since the start.</summary>
+    long AllocatedBytes { get; }
+
+    /// <summary>The size of the managed objects, with the garbage.</summary>
+    long HeapBytes { get; }
+
+    /// <summary>False while the application has asked the garbage collector to avoid pauses.</summary>
+    bool AllowsPause { get; }
+
+    /// <summary>Gives free memory back, while all managed threads pause. Returns the bytes by which the process shrank.</summary>
+    long Release();
+}

@@ -1,0 +1,59 @@
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace ReplicatedState.AspNetCore.Hosting;
+
+/// <summary>Returns free memory to the system once the process is idle after a load (<c>advanced.release_memory_after</c>).</summary>
+/// <remarks>.NET returns memory only in collections, and an idle node allocates too little to cause one.</remarks>
+internal sealed partial class IdleMemoryRelease(
+    ConsensusOptions options, IProcessMemory process, TimeProvider time, ILogger<IdleMemoryRelease> logger) : BackgroundService
+{
+    /// <summary>A process is idle below this share of one core.</summary>
+    private const double IdleCpuMax = 0.05;
+
+    /// <summary>Fewer allocations since the last release aren't worth a pause.</summary>
+    private const long AllocatedBytesMin = 32L << 20;
+
+    /// <summary>The pause must not cause an election. With this much of small, linked objects, it takes about 0.4 s.</summary>
+    private const long HeapBytesMax = 64L << 20;
+
+    private TimeSpan _cpuTime = process.CpuTime;
+    private long _allocatedAtRelease;
+
+    private TimeSpan Interval => options.Advanced.ReleaseMemoryAfter;
+
+    /// <summary>Releases memory if the process was idle for the interval that has just ended.</summary>
+    public void OnIntervalEnded()
+    {
+        TimeSpan before = _cpuTime;
+        _cpuTime = process.CpuTime;
+        long allocated = process.AllocatedBytes;
+        if (_cpuTime - before > Interval * IdleCpuMax || allocated - _allocatedAtRelease < AllocatedBytesMin)
+            return;
+        if (!process.AllowsPause || process.HeapBytes > HeapBytesMax * Math.Min(1, options.Raft.ElectionTimeoutMin.TotalSeconds))
+            return;
+        _allocatedAtRelease = allocated;
+        long began = time.GetTimestamp();
+        long released = process.Release();
+        LogReleased(released >> 20, (long)time.GetElapsedTime(began).TotalMilliseconds);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        if (Interval == TimeSpan.Zero)
+            return;
+        using var timer = new PeriodicTimer(Interval, time);
+
+        // A host that is disposed without being stopped would log a cancellation as a failure.
+        using CancellationTokenRegistration stop = stoppingToken.Register(timer.Dispose);
+        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
+            OnIntervalEnded();
+    }
+
+    [LoggerMessage(
+        332,
+        LogLevel.Information,
+        "The idle process returned {Mebibytes} MiB to the system in {Milliseconds} ms (advanced.release_memory_after).")]
+    private partial void LogReleased(long mebibytes, long milliseconds);
+}

@@ -1,0 +1,43 @@
+using System.Runtime;
+using System.Runtime.InteropServices;
+
+namespace ReplicatedState.AspNetCore.Hosting;
+
+/// <summary>The memory of this process.</summary>
+internal sealed partial class ProcessMemory : IProcessMemory
+{
+    public TimeSpan CpuTime => Environment.CpuUsage.TotalTime;
+
+    public long AllocatedBytes => GC.GetTotalAllocatedBytes();
+
+    public long HeapBytes => GC.GetTotalMemory(forceFullCollection: false);
+
+    public bool AllowsPause => GCSettings.LatencyMode is GCLatencyMode.Batch or GCLatencyMode.Interactive;
+
+    public long Release()
+    {
+        long before = Environment.WorkingSet;
+
+        // Every other kind of collection keeps the free regions for later allocations.
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
+        if (OperatingSystem.IsLinux())
+            TrimNativeHeap();
+        return Math.Max(0, before - Environment.WorkingSet);
+    }
+
+    /// <summary>glibc keeps what the just-in-time compiler has freed.</summary>
+    private static void TrimNativeHeap()
+    {
+        try
+        {
+            _ = MallocTrim(0);
+        }
+        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
+        {
+            // musl has no such function.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "malloc_trim")]
+    private static partial int MallocTrim(nuint pad);
+}

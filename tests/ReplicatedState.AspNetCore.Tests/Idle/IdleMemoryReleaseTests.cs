@@ -1,0 +1,102 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using ReplicatedState.AspNetCore.Hosting;
+using ReplicatedState.AspNetCore.Tests.Configuration;
+using ReplicatedState.Integration;
+
+namespace ReplicatedState.AspNetCore.Tests.Idle;
+
+public sealed class IdleMemoryReleaseTests : IDisposable
+{
+    private readonly ConsensusOptions _options = new();
+    private readonly ScriptedProcess _process = new() { AllocatedBytes = 1L << 30, HeapBytes = 20L << 20 };
+    private readonly FakeTimeProvider _time = new();
+    private readonly IdleMemoryRelease _release;
+
+    public IdleMemoryReleaseTests() => _release = new(_options, _process, _time, NullLogger<IdleMemoryRelease>.Instance);
+
+    public void Dispose() => _release.Dispose();
+
+    [Fact]
+    public void Memory_is_released_only_after_a_whole_idle_interval()
+    {
+        _process.CpuTime += TimeSpan.FromSeconds(4);
+        _release.OnIntervalEnded();
+        Assert.Equal(0, _process.Releases);
+
+        _process.CpuTime += TimeSpan.FromSeconds(2);
+        _release.OnIntervalEnded();
+        Assert.Equal(1, _process.Releases);
+    }
+
+    [Fact]
+    public void Memory_is_released_again_only_after_another_load()
+    {
+        _release.OnIntervalEnded();
+        _process.AllocatedBytes += 31L << 20;
+        _release.OnIntervalEnded();
+        Assert.Equal(1, _process.Releases);
+
+        _process.AllocatedBytes += 1L << 20;
+        _release.OnIntervalEnded();
+        Assert.Equal(2, _process.Releases);
+    }
+
+    [Theory]
+    [InlineData(1000, 64, 1)]
+    [InlineData(1000, 65, 0)]
+    [InlineData(250, 16, 1)]
+    [InlineData(250, 17, 0)]
+    [InlineData(10_000, 65, 0)]
+    public void A_heap_whose_pause_could_cause_an_election_is_left_alone(int electionMs, long heapMebibytes, int releases)
+    {
+        _options.Raft.ElectionTimeoutMin = TimeSpan.FromMilliseconds(electionMs);
+        _process.HeapBytes = heapMebibytes << 20;
+
+        _release.OnIntervalEnded();
+
+        Assert.Equal(releases, _process.Releases);
+    }
+
+    [Fact]
+    public void An_application_that_avoids_pauses_gets_none()
+    {
+        _process.AllowsPause = false;
+
+        _release.OnIntervalEnded();
+
+        Assert.Equal(0, _process.Releases);
+    }
+
+    [Fact]
+    public async Task An_interval_of_zero_ends_the_service()
+    {
+        _options.Advanced.ReleaseMemoryAfter = TimeSpan.Zero;
+
+        await _release.StartAsync(CancellationToken.None);
+
+        await _release.ExecuteTask!.WaitAsync(Eventually.Patience);
+        Assert.Equal(0, _process.Releases);
+    }
+
+    [Theory]
+    [InlineData("999ms")]
+    [InlineData("25h")]
+    public void An_interval_outside_the_range_is_refused(string interval) =>
+        Configured.Environment(("CONSENSUS_ADVANCED__RELEASE_MEMORY_AFTER", interval)).RefusedWith("must be between 1s and 1d");
+
+    private sealed class ScriptedProcess : IProcessMemory
+    {
+        public TimeSpan CpuTime { get; set; }
+
+        public long AllocatedBytes { get; set; }
+
+        public long HeapBytes { get; set; }
+
+        public bool AllowsPause { get; set; } = true;
+
+        public int Releases { get; private set; }
+
+        public long Release() => ++Releases;
+    }
+}
