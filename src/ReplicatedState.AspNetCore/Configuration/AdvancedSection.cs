@@ -44,8 +44,8 @@ public sealed class AdvancedSection
     public TimeSpan GcInterval { get; set; }
 
     /// <summary>
-    /// After the process was idle for this long, it returns free memory to the system with one blocking garbage collection. Heaps above 64
-    /// MiB are left alone. From 1 s to 1 day, or zero for never. Default: 1 minute.
+    /// After the process was idle for this long, it returns free memory to the system with one blocking garbage collection. Large heaps are
+    /// left alone. From 1 s to 1 day, or zero for never. Default: 1 minute.
     /// </summary>
     public TimeSpan ReleaseMemoryAfter { get; set; } = TimeSpan.FromMinutes(1);
 

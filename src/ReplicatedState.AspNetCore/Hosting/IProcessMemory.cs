@@ -15,6 +15,9 @@ internal interface IProcessMemory
     /// <summary>False while the application has asked the garbage collector to avoid pauses.</summary>
     bool AllowsPause { get; }
 
+    /// <summary>Starts a full collection that runs beside the other threads, unless the application has turned those off.</summary>
+    void CollectInBackground();
+
     /// <summary>Gives free memory back, while all managed threads pause. Returns the bytes by which the process shrank.</summary>
     long Release();
 }

@@ -17,25 +17,35 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>The pause must not cause an election. With this much of small, linked objects, it takes about 0.4 s.</summary>
     private const long HeapBytesMax = 64L << 20;
 
+    /// <summary>Above this multiple of the limit, nothing is tried: .NET may make a background collection a blocking one.</summary>
+    private const int GarbageTimesMax = 2;
+
     private TimeSpan _cpuTime = process.CpuTime;
     private long _allocatedAtRelease;
+    private long _allocatedAtCollection;
 
     private TimeSpan Interval => options.Advanced.ReleaseMemoryAfter;
+
+    private double HeapBytesLimit => HeapBytesMax * Math.Min(1, options.Raft.ElectionTimeoutMin.TotalSeconds);
 
     /// <summary>Releases memory if the process was idle for the interval that has just ended.</summary>
     public void OnIntervalEnded()
     {
         TimeSpan before = _cpuTime;
         _cpuTime = process.CpuTime;
-        long allocated = process.AllocatedBytes;
-        if (_cpuTime - before > Interval * IdleCpuMax || allocated - _allocatedAtRelease < AllocatedBytesMin)
+        if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad(_allocatedAtRelease) || !process.AllowsPause)
             return;
-        if (!process.AllowsPause || process.HeapBytes > HeapBytesMax * Math.Min(1, options.Raft.ElectionTimeoutMin.TotalSeconds))
-            return;
-        _allocatedAtRelease = allocated;
-        long began = time.GetTimestamp();
-        long released = process.Release();
-        LogReleased(released >> 20, (long)time.GetElapsedTime(began).TotalMilliseconds);
+        long heapBytes = process.HeapBytes;
+        if (heapBytes <= HeapBytesLimit)
+        {
+            Release();
+        }
+        else if (heapBytes <= GarbageTimesMax * HeapBytesLimit && IsAfterLoad(_allocatedAtCollection))
+        {
+            // The excess may be garbage. Then the heap is small enough after the next interval.
+            _allocatedAtCollection = process.AllocatedBytes;
+            process.CollectInBackground();
+        }
     }
 
     /// <inheritdoc/>
@@ -49,6 +59,17 @@ internal sealed partial class IdleMemoryRelease(
         using CancellationTokenRegistration stop = stoppingToken.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
             OnIntervalEnded();
+    }
+
+    private bool IsAfterLoad(long allocatedBefore) => process.AllocatedBytes - allocatedBefore >= AllocatedBytesMin;
+
+    private void Release()
+    {
+        _allocatedAtRelease = process.AllocatedBytes;
+        long began = time.GetTimestamp();
+        long mebibytes = process.Release() >> 20;
+        long milliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds;
+        LogReleased(mebibytes, milliseconds);
     }
 
     [LoggerMessage(

@@ -14,6 +14,12 @@ internal sealed partial class ProcessMemory : IProcessMemory
 
     public bool AllowsPause => GCSettings.LatencyMode is GCLatencyMode.Batch or GCLatencyMode.Interactive;
 
+    public void CollectInBackground()
+    {
+        if (GCSettings.LatencyMode == GCLatencyMode.Interactive)
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+    }
+
     public long Release()
     {
         long before = Environment.WorkingSet;

@@ -58,6 +58,22 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         Assert.Equal(releases, _process.Releases);
     }
 
+    [Theory]
+    [InlineData(128, 1)]
+    [InlineData(129, 0)]
+    public void A_heap_of_up_to_twice_the_limit_is_collected_in_the_background_once(long heapMebibytes, int collections)
+    {
+        _process.HeapBytes = heapMebibytes << 20;
+
+        _release.OnIntervalEnded();
+        _release.OnIntervalEnded();
+        Assert.Equal((collections, 0), (_process.Collections, _process.Releases));
+
+        _process.HeapBytes = 20L << 20;
+        _release.OnIntervalEnded();
+        Assert.Equal(1, _process.Releases);
+    }
+
     [Fact]
     public void An_application_that_avoids_pauses_gets_none()
     {
@@ -96,6 +112,10 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         public bool AllowsPause { get; set; } = true;
 
         public int Releases { get; private set; }
+
+        public int Collections { get; private set; }
+
+        public void CollectInBackground() => Collections++;
 
         public long Release() => ++Releases;
     }
