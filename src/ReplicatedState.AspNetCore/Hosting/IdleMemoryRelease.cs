@@ -14,7 +14,7 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Fewer allocations since the last release aren't worth a pause.</summary>
     private const long AllocatedBytesMin = 32L << 20;
 
-    /// <summary>The pause must not cause an election. With this much of small, linked objects, it takes about 0.4 s.</summary>
+    /// <summary>The pause must not cause an election. A tree of small objects with twice this size took 0.7 s.</summary>
     private const long HeapBytesMax = 64L << 20;
 
     /// <summary>Above this multiple of the limit, nothing is tried: .NET may make a background collection a blocking one.</summary>

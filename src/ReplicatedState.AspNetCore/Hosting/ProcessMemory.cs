@@ -24,14 +24,14 @@ internal sealed partial class ProcessMemory : IProcessMemory
     {
         long before = Environment.WorkingSet;
 
-        // Every other kind of collection keeps the free regions for later allocations.
+        // An ordinary collection keeps free regions for later allocations.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
         if (OperatingSystem.IsLinux())
             TrimNativeHeap();
         return Math.Max(0, before - Environment.WorkingSet);
     }
 
-    /// <summary>glibc keeps what the just-in-time compiler has freed.</summary>
+    /// <summary>glibc keeps freed native memory too.</summary>
     private static void TrimNativeHeap()
     {
         try

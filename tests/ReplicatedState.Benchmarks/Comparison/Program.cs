@@ -68,7 +68,7 @@ for (int round = 1; round <= rounds; round++)
 
 if (Step.All.All(steps.Contains))
 {
-    // Longer than the two minutes after which Go, and this project, have collected the garbage of an idle process.
+    // Go collects the garbage of an idle process every two minutes, so a shorter rest would favour this project.
     Console.Error.WriteLine("resting for three minutes");
     await Task.Delay(TimeSpan.FromMinutes(3));
     foreach (Cluster cluster in clusters)
