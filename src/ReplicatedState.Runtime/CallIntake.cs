@@ -9,7 +9,7 @@ using ReplicatedState.Runtime.SystemGroup;
 namespace ReplicatedState.Runtime;
 
 /// <summary>Takes clients' calls: admits them to their group, or refuses them before they can reach a log. Any thread.</summary>
-internal sealed class CallIntake(NodeParts parts)
+internal sealed class CallIntake(NodeParts parts) : IRequestSink
 {
     private readonly NodeContext _node = parts.Node;
 

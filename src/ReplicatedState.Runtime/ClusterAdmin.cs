@@ -151,9 +151,10 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
 
         async Task AddAsync(GroupId id, string group, bool hasLog)
         {
+            long deadlineMs = parts.Node.Clock.MonotonicMs + TimeoutMs;
             ulong recent = allowStale
                 ? 0
-                : await ReadBarrier.PassAsync(node, parts.Node, group, TimeoutMs).WaitAsync(cancellationToken).ConfigureAwait(false);
+                : await ReadBarrier.PassAsync(node, group, deadlineMs).WaitAsync(cancellationToken).ConfigureAwait(false);
             var order = new AdministrationOrder(AdministrationAction.TakeSnapshot) { Group = group, IndexMin = recent };
             if (hasLog)
                 await AddLogAsync(backup, group, cancellationToken).ConfigureAwait(false);

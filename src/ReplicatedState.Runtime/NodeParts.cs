@@ -116,8 +116,9 @@ internal sealed class NodeParts
         Shards = new ShardSet(forGroups, Groups, options.ShardCount, Node.Stop, closed);
         View.Changed += _ => queue.CheckNow();
         var reconciler = new GroupReconciler(View, Groups);
-        var versions = new VersionOrders(View, Groups, handshake, queue, reconciler);
-        var trials = new UnattendedTrials(log, Groups, queue);
+        Calls = new CallIntake(this);
+        var versions = new VersionOrders(View, Groups, handshake, queue, reconciler, Calls);
+        var trials = new UnattendedTrials(log, versions);
         Addresses = new AddressBook(Node);
         var search = new PeerSearch(Node, Addresses, Peers, handshake, services.Transport);
         var founders = new FounderChoice(Node, Addresses, search, Peers, handshake);
@@ -161,6 +162,8 @@ internal sealed class NodeParts
     public DiskSpace Space { get; } = new();
 
     public AdmissionLimit Admission { get; }
+
+    public CallIntake Calls { get; }
 
     /// <summary>Results that clients take page by page.</summary>
     public CursorTable Cursors { get; }

@@ -177,7 +177,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
             ClusterFormation.RefuseForgottenCluster(directory, store, identity);
             var parts = new NodeParts(_options, _services, _machines, directory, protection, store, identity, noRoom, OnClosed);
             _startedAtMs = _services.Clock.MonotonicMs;
-            _calls = new CallIntake(parts);
+            _calls = parts.Calls;
             _parts = parts;
             Announce(parts);
             parts.Start();

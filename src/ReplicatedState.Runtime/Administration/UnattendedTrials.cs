@@ -1,4 +1,3 @@
-using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
 
@@ -8,7 +7,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// The trials of versions that are activated automatically. A trial that fails is repeated after a while, because the state has changed by
 /// then. Owned by the supervisor.
 /// </summary>
-internal sealed class UnattendedTrials(NodeLog log, GroupDirectory replicas, SupervisorQueue supervisor)
+internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
 {
     private const int RepeatAfterMs = 60_000;
     private readonly Dictionary<string, (int Version, VersionTrial Trial, long EndedAtMs)> _trials = new(StringComparer.Ordinal);
@@ -20,11 +19,11 @@ internal sealed class UnattendedTrials(NodeLog log, GroupDirectory replicas, Sup
             || last.Version != version
             || (last.EndedAtMs != 0 && nowMs - last.EndedAtMs >= RepeatAfterMs))
         {
-            last = (version, VersionTrial.Begin(supervisor, group.Machine, replicas.Find(group.Id), version), 0);
+            last = (version, versions.NewTrial(group, version), 0);
             _trials[group.Name] = last;
         }
 
-        if (!last.Trial.IsDone)
+        if (!last.Trial.Advance(nowMs))
             return false;
         if (last.Trial.Failure is not { } failure)
             return true;

@@ -2,6 +2,7 @@ using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.SystemGroup.Commands;
 using ReplicatedState.Runtime.Wire;
@@ -16,7 +17,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// survives the loss of any leader.
 /// </remarks>
 internal sealed class VersionOrders(
-    ClusterView view, GroupDirectory replicas, Handshake handshake, SupervisorQueue supervisor, GroupReconciler groups)
+    ClusterView view, GroupDirectory replicas, Handshake handshake, SupervisorQueue supervisor, GroupReconciler groups, IRequestSink calls)
 {
     private const int RepeatAfterMs = 1000;
 
@@ -50,8 +51,17 @@ internal sealed class VersionOrders(
             return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, rejection.Message);
         }
 
-        open.Trial ??= VersionTrial.Begin(supervisor, group.Machine, replicas.Find(group.Id), version);
-        if (!open.Trial.IsDone || nowMs < open.RepeatAtMs)
+        open.Trial ??= NewTrial(group, version);
+        if (!open.Trial.Advance(nowMs))
+        {
+            open.Obstacle = AdministrationOutcome.Refuse(
+                AdministrationRefusal.Rejected,
+                $"Version {version} of the machine '{group.Machine}' was not activated, because its trial on node "
+                + $"'{handshake.Own().Name}' didn't end in time: {open.Trial.Delay}.");
+            return null;
+        }
+
+        if (nowMs < open.RepeatAtMs)
             return null;
         if (open.Trial.Failure is { } failure)
             return AdministrationOutcome.Refuse(
@@ -63,6 +73,10 @@ internal sealed class VersionOrders(
         system.Shard.Post(ShardMail.Propose(system, Founding.Encode(new ActivateVersion(group.Name, version))));
         return null;
     }
+
+    /// <summary>A trial of a version on this node's replica of a group.</summary>
+    public VersionTrial NewTrial(ClusterGroup group, int version) =>
+        new(calls, replicas, supervisor) { Kind = GroupOperationKind.TryVersion, Machine = group.Name, Version = version };
 
     /// <summary>Whether the records match the last greeting of every member.</summary>
     public bool AreRecordsCurrent(SystemState cluster)

@@ -1,42 +1,62 @@
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Administration;
 
 /// <summary>
 /// Tries a machine version on this node's own replica before the version is ordered. The state is nearly the one at the activation, so a
-/// migration that would throw then mostly throws now, when it does no harm. Begun by the supervisor.
+/// migration that would throw then mostly throws now, when it does no harm. Owned by the supervisor.
 /// </summary>
-internal sealed class VersionTrial : GroupOperation
+/// <remarks>A read barrier comes first. The replica may lag, most of all after the restart that has brought the new binary.</remarks>
+internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, SupervisorQueue supervisor) : GroupOperation
 {
-    private readonly SupervisorQueue _supervisor;
+    private const int BarrierMsMax = 10_000;
+    private const int RepeatAfterMs = 1000;
+    private volatile Stage _stage;
+    private long _repeatAtMs;
     private string? _failure;
-    private bool _isDone;
 
-    private VersionTrial(SupervisorQueue supervisor) => _supervisor = supervisor;
-
-    /// <summary>Whether it has ended.</summary>
-    public bool IsDone => Volatile.Read(ref _isDone);
-
-    /// <summary>What the migration threw, once the trial has ended; null if it threw nothing, or couldn't be tried here.</summary>
-    public string? Failure => IsDone ? _failure : null;
-
-    /// <summary>Begins a trial. If this node doesn't host the group, the trial has ended at once.</summary>
-    public static VersionTrial Begin(SupervisorQueue supervisor, string machine, GroupReplica? replica, int version)
+    private enum Stage
     {
-        var trial = new VersionTrial(supervisor) { Kind = GroupOperationKind.TryVersion, Machine = machine, Version = version };
-        if (replica is null)
-            trial._isDone = true;
-        else
-            replica.Shard.Post(ShardMail.Operation(replica, trial));
-        return trial;
+        NeedsBarrier,
+        AwaitsBarrier,
+        Migrates,
+        Done,
+    }
+
+    /// <summary>What the migration threw, once the trial has ended; null if it threw nothing.</summary>
+    public string? Failure => _stage == Stage.Done ? _failure : null;
+
+    /// <summary>Why the trial hasn't ended.</summary>
+    public string Delay => _stage == Stage.Migrates
+        ? "the migrations are still running"
+        : "its replica lags, is halted or in quarantine, or the group has no leader";
+
+    /// <summary>Advances the trial, and returns whether it has ended.</summary>
+    public bool Advance(long nowMs)
+    {
+        if (_stage == Stage.NeedsBarrier && nowMs >= _repeatAtMs)
+        {
+            (_stage, _repeatAtMs) = (Stage.AwaitsBarrier, nowMs + RepeatAfterMs);
+            calls.Submit(new ReadBarrier(Machine, nowMs + BarrierMsMax, OnBarrier));
+        }
+
+        return _stage == Stage.Done;
     }
 
     /// <inheritdoc/>
     public override void Complete(GroupStatus? status, string? refusal)
     {
         _failure = refusal;
-        Volatile.Write(ref _isDone, true);
-        _supervisor.CheckNow();
+        _stage = Stage.Done;
+        supervisor.CheckNow();
+    }
+
+    private void OnBarrier(in NodeReply reply)
+    {
+        GroupReplica? replica = reply.Status == ReplyStatus.Ok ? replicas.Find(Machine) : null;
+        _stage = replica is null ? Stage.NeedsBarrier : Stage.Migrates;
+        replica?.Shard.Post(ShardMail.Operation(replica, this));
     }
 }

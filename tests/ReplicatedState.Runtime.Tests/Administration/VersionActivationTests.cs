@@ -2,6 +2,7 @@ using MessagePack;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -171,6 +172,44 @@ public sealed class VersionActivationTests
     }
 
     [Fact]
+    public void A_migration_is_not_tried_on_a_replica_that_lacks_acknowledged_commands()
+    {
+        TestCluster cluster = OldCluster();
+        foreach (TestNode node in cluster.Nodes)
+            Install<SecondWithMigration>(cluster, node);
+        TestNode lagging = cluster.Nodes[0];
+        PoisonWithout(cluster, lagging, leader: cluster.Nodes[1]);
+
+        TestNode.Order order = Await(cluster, lagging.Administer(AdministrationAction.ActivateVersion, version: 2));
+
+        Assert.Equal(AdministrationStatus.Refused, order.Outcome!.Status);
+        Assert.Contains($"trial on node '{lagging.Name}' didn't end in time: its replica lags", order.Outcome.Message);
+        order = lagging.Administer(AdministrationAction.ActivateVersion, version: 2);
+        cluster.RunFor(2_000);
+        cluster.Network.Heal();
+        Assert.Contains("There is poison in it.", Await(cluster, order).Outcome!.Message);
+        Assert.All(cluster.Nodes, node => Assert.Equal((1, null), (node.Group()!.MachineVersion, node.Group()!.HaltReason)));
+    }
+
+    [Fact]
+    public void Automatic_activation_waits_while_the_replica_for_its_trial_lags()
+    {
+        TestCluster cluster = OldCluster(auto: true);
+        (TestNode lagging, TestNode leader, TestNode last) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        Install<SecondWithMigration>(cluster, lagging);
+        Install<SecondWithMigration>(cluster, leader);
+        PoisonWithout(cluster, lagging, leader);
+
+        Install<SecondWithMigration>(cluster, last, settled: false);
+        cluster.RunFor(5_000);
+        cluster.Network.Heal();
+        cluster.RunFor(5_000);
+
+        Assert.All(cluster.Nodes, node => Assert.Equal((1, null), (node.Group()!.MachineVersion, node.Group()!.HaltReason)));
+        Assert.Equal(1, lagging.Log.Count("There is poison in it."));
+    }
+
+    [Fact]
     public void Automatic_activation_waits_until_the_migration_succeeds()
     {
         TestCluster cluster = OldCluster(auto: true);
@@ -212,6 +251,16 @@ public sealed class VersionActivationTests
 
         cluster.RunUntil(() => cluster.IsSettled);
         return cluster;
+    }
+
+    /// <summary>Executes a command that breaks the migration, and keeps it from the leader of the system group.</summary>
+    private static void PoisonWithout(TestCluster cluster, TestNode lagging, TestNode leader)
+    {
+        Await(cluster, leader.Administer(AdministrationAction.TransferLeadership, leader.Name, group: TestCluster.Machine));
+        Await(cluster, leader.Administer(AdministrationAction.TransferLeadership, lagging.Name, group: SystemMachine.MachineName));
+        Assert.True(leader.Leads() && lagging.Leads(SystemMachine.MachineName), cluster.Describe());
+        cluster.Network.Cut(leader.Address, lagging.Address);
+        Run(cluster, Tally.Add(SecondWithMigration.Poison, 1));
     }
 
     private static MachineRegistration[] MachinesOf<TVersion>()

@@ -67,7 +67,7 @@ public sealed class BackupTests
 
         Task<ulong> Pass()
         {
-            Task<ulong> passed = ReadBarrier.PassAsync(follower.Running!, follower.Running!.RunningParts.Node, TestCluster.Machine, 5_000);
+            Task<ulong> passed = ReadBarrier.PassAsync(follower.Running!, TestCluster.Machine, _cluster.Clock.MonotonicMs + 5_000);
             _cluster.RunUntil(() => passed.IsCompleted);
             return passed;
         }
