@@ -34,7 +34,30 @@ public sealed partial class RaftCore
         _electionElapsed++;
         if (_role == RaftRole.Leader)
             TickLeader();
-        else if (_electionElapsed >= _electionTimeoutTicks + PriorityDelayTicks
+        else
+            CampaignIfDue();
+    }
+
+    /// <summary>
+    /// Shortens a follower's present election timeout, so that it probably campaigns before the other voters. It campaigns at once if that
+    /// time has passed. Later timeouts are random again.
+    /// </summary>
+    public void HastenElection()
+    {
+        if (_halted || _role != RaftRole.Follower)
+            return;
+
+        // One tick above the shortest timeout: a voter whose ticks come later would still take the leader for alive, and refuse.
+        _electionTimeoutTicks = Math.Min(_electionTimeoutTicks, _config.ElectionTicksMin + 1);
+        CampaignIfDue();
+    }
+
+    /// <summary>Makes a leader's heartbeats due at the next tick, so that those of several groups can share a frame.</summary>
+    public void AlignHeartbeats() => _heartbeatElapsed = _config.HeartbeatTicks;
+
+    private void CampaignIfDue()
+    {
+        if (_electionElapsed >= _electionTimeoutTicks + PriorityDelayTicks
             && _config.MayCampaign
             && _abstainTicksLeft == 0
             && _resignedTicksLeft == 0
@@ -42,9 +65,6 @@ public sealed partial class RaftCore
             && !IsPromisedElsewhere(_config.Self))
             StartElection(leadershipTransfer: false);
     }
-
-    /// <summary>Makes a leader's heartbeats due at the next tick, so that those of several groups can share a frame.</summary>
-    public void AlignHeartbeats() => _heartbeatElapsed = _config.HeartbeatTicks;
 
     private void TickLeader()
     {

@@ -31,6 +31,36 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void A_hastened_follower_campaigns_one_tick_after_the_shortest_timeout_and_only_once()
+    {
+        TestNode alone = new TestCluster(3, config => config with { ElectionTicksMax = 1000 })[1];
+        Message heartbeat = new() { Kind = MessageKind.Heartbeat, From = new RaftId(2), To = alone.Id, Term = 2 };
+        alone.Step(heartbeat);
+        alone.Tick(4);
+
+        alone.Core.HastenElection();
+
+        Assert.Equal(7, TicksUntilItCampaigns(alone));
+        alone.Step(heartbeat);
+        alone.Tick(12);
+        Assert.Equal(RaftRole.Follower, alone.Status.Role);
+    }
+
+    [Theory]
+    [InlineData(true, RaftRole.PreCandidate)]
+    [InlineData(false, RaftRole.Follower)]
+    public void A_follower_that_is_hastened_after_the_shortest_timeout_campaigns_at_once_if_it_may(bool mayCampaign, RaftRole role)
+    {
+        TestNode alone = new TestCluster(3, config => config with { ElectionTicksMax = 1000, MayCampaign = mayCampaign })[1];
+        alone.Tick(11);
+        Assert.Equal(RaftRole.Follower, alone.Status.Role);
+
+        alone.Core.HastenElection();
+
+        Assert.Equal(role, alone.Status.Role);
+    }
+
+    [Fact]
     public void A_split_vote_is_resolved_within_half_of_the_shortest_election_timeout()
     {
         var cluster = new TestCluster(3, config => config with { PreVote = false });

@@ -58,6 +58,9 @@ internal static class MailDelivery
             case ShardMailKind.Propose:
                 parts.Proposals.TakeOwn(EntryKind.Command, (byte[])mail.Subject!);
                 break;
+            case ShardMailKind.HastenElection:
+                parts.Core.HastenElection();
+                break;
             case ShardMailKind.Report:
                 replica.OnReport(new RaftId(mail.Number), (ReplicaReport)mail.Subject!);
                 break;

@@ -173,6 +173,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         int at = _groups.FindIndex(group => group.Id > opened.Id);
         _groups.Insert(at < 0 ? _groups.Count : at, opened);
         directory.Add(opened);
+        LeaderPairing.OnOpened(directory, opened);
         services.Node.Log.GroupStarted(opened.Id, description.Name, shard.Name, opened.Status.Applied);
         Touch(opened);
     }

@@ -66,6 +66,9 @@ internal enum ShardMailKind : byte
     /// <summary>The node stops gracefully and transfers leadership.</summary>
     HandOver,
 
+    /// <summary>This node should win the group's next election: see <see cref="LeaderPairing"/>.</summary>
+    HastenElection,
+
     /// <summary>A member's report to its leader.</summary>
     Report,
 
@@ -159,6 +162,8 @@ internal readonly struct ShardMail
 
     public static ShardMail Activate(GroupReplica replica, EffectiveVersion version) =>
         new() { Kind = ShardMailKind.Activate, Replica = replica, Number = (ulong)version.Encode() };
+
+    public static ShardMail HastenElection(GroupReplica replica) => new() { Kind = ShardMailKind.HastenElection, Replica = replica };
 
     public static ShardMail HandOver() => new() { Kind = ShardMailKind.HandOver };
 }

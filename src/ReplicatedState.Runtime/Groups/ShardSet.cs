@@ -28,6 +28,7 @@ internal sealed class ShardSet
         _toHandOver = _open = count;
         _shards = [.. Enumerable.Range(0, count).Select(ordinal => new Shard(services, groups, ordinal, OnHandedOver, OnClosed))];
         services.View.Changed += OnRecordsChanged;
+        services.Node.LeadershipChanged += group => LeaderPairing.OnRoleChanged(groups, group);
         services.Node.Stopping += Wake;
     }
 

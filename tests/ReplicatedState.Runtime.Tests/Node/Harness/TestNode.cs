@@ -23,6 +23,9 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
 
     public Space Space { get; } = new();
 
+    /// <summary>Varies what the node draws at random, such as its election timeouts.</summary>
+    public ulong Seed { get; set; }
+
     /// <summary>How far the node's wall clock is off.</summary>
     public long WallSkewMs { get; set; }
 
@@ -61,7 +64,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
                 Transport = Transport = new CountingTransport(cluster.Network.CreateTransport(Address)),
                 Scheduler = Measuring ?? (IScheduler)Actors,
                 Clock = new SkewedClock(cluster.Clock, this),
-                Entropy = new SeededRandom(((ulong)Name[^1] << 8) + _starts++),
+                Entropy = new SeededRandom((Seed << 16) + ((ulong)Name[^1] << 8) + _starts++),
                 Loggers = Log,
                 IsThreadPoolWaiting = () => IsThreadPoolWaiting,
             },
