@@ -47,8 +47,9 @@ public sealed partial class RaftCore
         if (_halted || _role != RaftRole.Follower)
             return;
 
-        // One tick above the shortest timeout: a voter whose ticks come later would still take the leader for alive, and refuse.
-        _electionTimeoutTicks = Math.Min(_electionTimeoutTicks, _config.ElectionTicksMin + 1);
+        // A voter whose ticks come later may still take the leader for alive, or still abstain. So the campaign waits one more tick.
+        int earliest = Math.Max(_config.ElectionTicksMin, _abstainTicksLeft > 0 ? _config.AbstainTicks : 0);
+        _electionTimeoutTicks = Math.Min(_electionTimeoutTicks, earliest + 1);
         CampaignIfDue();
     }
 

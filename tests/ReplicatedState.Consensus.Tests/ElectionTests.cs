@@ -46,6 +46,16 @@ public sealed class ElectionTests
         Assert.Equal(RaftRole.Follower, alone.Status.Role);
     }
 
+    [Fact]
+    public void After_a_start_a_hastened_follower_waits_until_the_other_voters_have_stopped_abstaining()
+    {
+        TestNode alone = new TestCluster(3, config => config with { ElectionTicksMax = 1000, AbstainTicks = 12 })[1];
+
+        alone.Core.HastenElection();
+
+        Assert.Equal(13, TicksUntilItCampaigns(alone));
+    }
+
     [Theory]
     [InlineData(true, RaftRole.PreCandidate)]
     [InlineData(false, RaftRole.Follower)]
