@@ -20,6 +20,8 @@ internal sealed class ReadBarrier : NodeRequest
 
     public delegate void ReplyHandler(in NodeReply reply);
 
+    internal override bool IsBoundToReplica => true;
+
     /// <summary>Passes a barrier for a backup, and returns the index that the node has applied then.</summary>
     public static Task<ulong> PassAsync(IRequestSink calls, string group, long deadlineMs)
     {

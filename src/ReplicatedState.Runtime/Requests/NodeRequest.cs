@@ -76,6 +76,9 @@ public abstract class NodeRequest
     /// <summary>Whether the caller has cancelled the call or has left, so that a query needn't run. Any thread.</summary>
     internal virtual bool IsAbandoned => false;
 
+    /// <summary>Whether the read is about this node's own replica, so that the leader can't answer it instead.</summary>
+    internal virtual bool IsBoundToReplica => false;
+
     /// <summary>Releases the payload, unless that was done before.</summary>
     internal void ReleasePayload()
     {

@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -27,6 +28,20 @@ public sealed class AdvancedOptionsTests
         Assert.Equal(last + 1, cluster.Leader.Group()!.LastIndex);
         Assert.Equal(2, calls.Count(call => call.Status == ReplyStatus.NotLeader && call.LeaderName == cluster.Leader.Name));
         cluster.AssertAllCallsEnded();
+    }
+
+    [Fact]
+    public async Task Without_read_indexes_a_follower_still_passes_the_barrier_of_backups_and_migration_trials()
+    {
+        TestCluster cluster = Formed(3, new AdvancedOptions { ReadIndex = false });
+        Add(cluster, 7);
+        ulong acknowledged = cluster.Leader.Inspect().Applied;
+        TestNode follower = cluster.Nodes.First(static node => !node.Leads());
+
+        Task<ulong> passed = ReadBarrier.PassAsync(follower.Running!, TestCluster.Machine, long.MaxValue);
+        cluster.RunUntil(() => passed.IsCompleted);
+
+        Assert.Equal(acknowledged, await passed);
     }
 
     [Fact]

@@ -39,7 +39,7 @@ internal sealed partial class PendingReads
         return false;
     }
 
-    /// <summary>Watches stay: a backup waits with one for this node's own state.</summary>
+    /// <summary>Watches stay: a backup or a migration's trial waits with one for this node's own state.</summary>
     private void RedirectBeyond(ulong commit)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)

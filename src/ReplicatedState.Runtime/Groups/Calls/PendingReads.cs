@@ -19,18 +19,20 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     private readonly Stack<ReadBatch> _spare = new();
     private ReadBatch? _byQuorum;
     private ReadBatch? _byLease;
+    private ReadBatch? _bound;
     private ReadBatch? _ofSessions;
     private ReadBatch? _unasked;
     private ulong _sequence;
 
     /// <summary>True while queries wait.</summary>
-    public bool HasPending =>
-        _asked.Count > 0 || _byQuorum is not null || _byLease is not null || _ofSessions is not null || _unasked is not null;
+    public bool HasPending => _asked.Count > 0 || (_byQuorum ?? _byLease ?? _bound ?? _ofSessions ?? _unasked) is not null;
 
     /// <summary>Adds a query that the leader must confirm. The leader is asked at the end of the turn.</summary>
     public void Add(NodeRequest query, ReadMode mode)
     {
-        if (mode == ReadMode.Lease)
+        if (query.IsBoundToReplica)
+            Arriving(ref _bound).Add(query);
+        else if (mode == ReadMode.Lease)
             Arriving(ref _byLease).Add(query);
         else
             Arriving(ref _byQuorum).Add(query);
@@ -61,11 +63,15 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     /// <summary>Asks the leader about all queries that have arrived, with contexts that were never used before.</summary>
     public void Ask(RaftCore core)
     {
-        Ask(core, ref _byQuorum, ReadMode.Linearizable);
-        Ask(core, ref _byLease, ReadMode.Lease);
+        bool byEntry = !node.Options.Advanced.ReadIndex;
+        Ask(core, ref _byQuorum, ReadMode.Linearizable, byEntry);
+        Ask(core, ref _byLease, ReadMode.Lease, byEntry);
+
+        // Only a leader can confirm a read by an entry, and followers have to answer these.
+        Ask(core, ref _bound, ReadMode.Linearizable, byEntry: false);
         if (_ofSessions is { } sessions)
             sessions.IsOfSessions = true;
-        Ask(core, ref _ofSessions, ReadMode.Linearizable);
+        Ask(core, ref _ofSessions, ReadMode.Linearizable, byEntry: false);
         if (_unasked is not { } recent)
             return;
         _unasked = null;
@@ -190,6 +196,7 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     {
         Gather(ref _byQuorum);
         Gather(ref _byLease);
+        Gather(ref _bound);
         Gather(ref _ofSessions);
         Gather(ref _unasked);
         foreach (ReadBatch batch in _asked)
@@ -228,17 +235,17 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
 
     private ReadBatch Arriving(ref ReadBatch? batch) => batch ??= _spare.TryPop(out ReadBatch? spare) ? spare : new ReadBatch();
 
-    private void Ask(RaftCore core, ref ReadBatch? arriving, ReadMode mode)
+    private void Ask(RaftCore core, ref ReadBatch? arriving, ReadMode mode, bool byEntry)
     {
         if (arriving is not { } batch)
             return;
         arriving = null;
         batch.Sequence = ++_sequence;
         _asked.Add(batch);
-        if (node.Options.Advanced.ReadIndex || batch.IsOfSessions)
-            core.RequestRead(new ReadContext(node.Identity.RaftId, node.BootId, batch.Sequence), mode);
-        else
+        if (byEntry)
             ProposeFor(batch, core);
+        else
+            core.RequestRead(new ReadContext(node.Identity.RaftId, node.BootId, batch.Sequence), mode);
     }
 
     private void Gather(ref ReadBatch? arriving)
