@@ -2,7 +2,7 @@ using ReplicatedState.Consensus;
 
 namespace ReplicatedState.Runtime.Storage;
 
-// Segments are deleted from the oldest on, as soon as they hold no live entry.
+// Segments are dropped from the oldest on, as soon as they hold no live entry.
 public sealed partial class JournalLogStore
 {
     /// <summary>The bytes of entries that one turn of maintenance copies.</summary>
@@ -33,7 +33,7 @@ public sealed partial class JournalLogStore
             }
         }
 
-        // The records that make the segments superfluous must be durable before the segments are deleted.
+        // The records that make the segments superfluous must be durable before the segments are dropped.
         Sync();
         lock (_gate)
         {
@@ -73,16 +73,9 @@ public sealed partial class JournalLogStore
     private void DropSegments(int count)
     {
         for (int i = 0; i < count; i++)
-            Drop(_segments[i]);
+            _spares.Drop(_segments[i], mayKeep: _segments[i].Number >= _firstOfRun);
         _segments.RemoveRange(0, count);
         _disk.SyncDirectory(_directory);
-    }
-
-    private void Drop(JournalSegment segment)
-    {
-        string path = segment.File.Path;
-        segment.Dispose();
-        _disk.Delete(path);
     }
 
     /// <summary>Whether at least half of the sealed segments is garbage, and waiting for the next compaction doesn't pay.</summary>

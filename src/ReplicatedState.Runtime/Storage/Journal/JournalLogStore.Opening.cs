@@ -13,6 +13,7 @@ public sealed partial class JournalLogStore
         _disk = disk;
         _directory = directory;
         _writer = new JournalWriter(disk, directory, options);
+        _spares = new SpareSegments(disk, directory, options);
     }
 
     /// <summary>Opens the log in a directory, or creates it, and checks all of it.</summary>
@@ -57,10 +58,10 @@ public sealed partial class JournalLogStore
 
         // Everything that the store returns from now on counts as durable: the node relies on it without writing it again. It isn't known
         // whether the last batch was synced, so that batch is written again.
-        ulong number = files.Highest + 1;
+        ulong number = _firstOfRun = files.Highest + 1;
         // The oldest segment may be the one that this new one replaces.
         ulong oldest = _segments.Find(segment => segment.Number >= recovery.Oldest)?.Number ?? number;
-        BeginSegment(number, recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatchRecords });
+        BeginSegment(CreateSegment(number), recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatchRecords });
         recovery.CopyLastBatch(_writer);
         foreach (JournalGroup log in _groups.Values)
         {
@@ -72,7 +73,7 @@ public sealed partial class JournalLogStore
         RemoveLeftovers(files, oldest);
     }
 
-    /// <summary>Deletes the segments that were being dropped when the power failed, and those whose start was never complete.</summary>
+    /// <summary>Deletes spares, segments that were being dropped when the power failed, and those whose start is incomplete.</summary>
     private void RemoveLeftovers(JournalFiles files, ulong oldest)
     {
         int dropped = _segments.FindIndex(segment => segment.Number >= oldest);

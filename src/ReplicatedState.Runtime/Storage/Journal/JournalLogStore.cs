@@ -16,7 +16,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// </para>
 /// <para>
 /// Each segment begins with a checkpoint of all groups without their entries, so that older segments are needed only for entries.
-/// Compaction deletes segments from the oldest on, and copies the live entries of the oldest one forward if garbage prevails. No file is
+/// Compaction drops segments from the oldest on, and copies the live entries of the oldest one forward if garbage prevails. No file is
 /// written by two runs of a process: opening the store begins a new segment and copies the last batch into it. It isn't known whether that
 /// batch was synced, and after a failed sync the cache may still show data that the disk doesn't have.
 /// </para>
@@ -30,6 +30,8 @@ public sealed partial class JournalLogStore : ILogStore
     private readonly SortedDictionary<GroupId, JournalGroup> _groups = [];
     private readonly List<JournalSegment> _segments = [];
     private readonly JournalWriter _writer;
+    private readonly SpareSegments _spares;
+    private ulong _firstOfRun;
     private StorageFailedException? _failure;
     private bool _disposed;
 

@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Storage;
 /// <remarks>Not safe for concurrent use: the store's lock is held around everything except <see cref="SyncData"/>.</remarks>
 internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStoreOptions options)
 {
-    private byte[] _gathered = new byte[4096];
+    private const int PageBytes = 4096;
+    private byte[] _gathered = new byte[2 * PageBytes];
     private int _gatheredBytes;
     private long _filledTo;
     private long _unsyncedBytes;
@@ -30,20 +31,12 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     /// <summary>Zeros double the bytes that are written. That costs a large batch more than a change of the file's size does.</summary>
     private bool AreBatchesLarge => Math.Max(_unsyncedBytes, _lastSyncedBytes) >= options.GatheredBytesMax / 4;
 
-    /// <summary>Creates the next segment's file; its name is durable when this returns.</summary>
-    public JournalSegment Create(ulong number)
-    {
-        IStorageFile file = disk.Open(Path.Combine(directory, JournalSegment.NameOf(number)), FileOpenMode.New);
-        disk.SyncDirectory(directory);
-        return new JournalSegment(number, file);
-    }
-
     /// <summary>Continues in a new segment. Its first record begins a batch, and proves that everything before it was synced.</summary>
     public void Begin(JournalSegment segment, in SegmentStart start)
     {
         Invariant.Holds(_gatheredBytes == 0 && !HasUnsynced, "a segment begins after a sync");
         Active = segment;
-        _filledTo = 0;
+        _filledTo = segment.File.Length;
         Span<byte> payload = stackalloc byte[SegmentStart.PayloadBytes];
         JournalRecord record = start.ToRecord(payload);
         _batch = 0;
@@ -79,7 +72,11 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         if (_gatheredBytes == 0)
             return;
         long end = Active.End;
-        Active.File.Write(end - _gatheredBytes, _gathered.AsSpan(0, _gatheredBytes));
+
+        // A write that ends within a page of the file has to read that page first, unless it is cached.
+        int padding = (int)Math.Clamp(_filledTo - end, 0, -end & (PageBytes - 1));
+        _gathered.AsSpan(_gatheredBytes, padding).Clear();
+        Active.File.Write(end - _gatheredBytes, _gathered.AsSpan(0, _gatheredBytes + padding));
         _gatheredBytes = 0;
         if (end <= _filledTo)
             return;
@@ -128,8 +125,8 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         if (_gatheredBytes >= options.GatheredBytesMax)
             WriteOut();
         int size = record.SizeBytes;
-        if (_gathered.Length - _gatheredBytes < size)
-            Array.Resize(ref _gathered, Math.Max(_gathered.Length * 2, _gatheredBytes + size));
+        if (_gathered.Length - _gatheredBytes < size + PageBytes)
+            Array.Resize(ref _gathered, Math.Max(_gathered.Length * 2, _gatheredBytes + size + PageBytes));
         long offset = Active.End;
         Active.LastChecksum = record.Write(_gathered.AsSpan(_gatheredBytes), payload, Active.Number, offset, _batch);
         _gatheredBytes += size;

@@ -1,0 +1,54 @@
+namespace ReplicatedState.Runtime.Storage;
+
+/// <summary>Keeps the files of dropped segments for later ones, which then need neither zeros nor new blocks of the file system.</summary>
+/// <remarks>
+/// A spare keeps its name and loses its start, so the next start of the store deletes it as a leftover. Its old records aren't valid in the
+/// new segment, because checksums cover the segment's number.
+/// </remarks>
+internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStoreOptions options)
+{
+    /// <summary>With a small state, a node takes a snapshot after at most two segments of log.</summary>
+    private const int CountMax = 2;
+
+    private readonly Queue<string> _paths = new();
+
+    /// <summary>On a full disk, an operator expects a compaction to free all that it can.</summary>
+    private bool HasRoom => disk.FreeBytes(directory) >= Math.Max(16 * options.SegmentBytes, disk.TotalBytes(directory) / 10);
+
+    /// <summary>Closes a segment that the journal doesn't need, and keeps or deletes its file.</summary>
+    public void Drop(JournalSegment segment, bool mayKeep)
+    {
+        bool hasRoom = HasRoom;
+        bool keeps = mayKeep && hasRoom && _paths.Count < CountMax;
+        string path = segment.File.Path;
+        if (keeps)
+        {
+            // A segment with a start counts as damaged if it is cut. The cut ensures that no old command outlasts the next use.
+            segment.File.WriteZeros(0, JournalRecord.HeaderBytes);
+            segment.File.SyncData();
+            segment.File.SetLength(options.SegmentBytes);
+        }
+
+        segment.Dispose();
+        if (keeps)
+            _paths.Enqueue(path);
+        else
+            disk.Delete(path);
+        while (!hasRoom && _paths.TryDequeue(out string? spare))
+            disk.Delete(spare);
+    }
+
+    /// <summary>Renames a spare to the successor of a segment; null if there is none. The caller syncs the directory.</summary>
+    public JournalSegment? TryFollow(JournalSegment previous)
+    {
+        if (!_paths.TryDequeue(out string? spare))
+            return null;
+
+        // The file holds old commands. A client that could predict the number could have put a valid record into one, which would look
+        // like damage. It can't predict the checksum, which depends on the times and batches of all earlier entries.
+        ulong number = (((previous.Number >> 32) + 1) << 32) | previous.LastChecksum;
+        string path = Path.Combine(directory, JournalSegment.NameOf(number));
+        disk.Rename(spare, path);
+        return new JournalSegment(number, disk.Open(path, FileOpenMode.Existing));
+    }
+}
