@@ -10,29 +10,33 @@ namespace ReplicatedState.Runtime.Administration;
 internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
 {
     private const int RepeatAfterMs = 60_000;
-    private readonly Dictionary<string, (int Version, VersionTrial Trial, long EndedAtMs)> _trials = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
     /// <summary>Whether a version may be activated. Begins a trial if there is none.</summary>
     public bool HasPassed(ClusterGroup group, int version, long nowMs)
     {
-        if (!_trials.TryGetValue(group.Name, out (int Version, VersionTrial Trial, long EndedAtMs) last)
-            || last.Version != version
-            || (last.EndedAtMs != 0 && nowMs - last.EndedAtMs >= RepeatAfterMs))
-        {
-            last = (version, versions.NewTrial(group, version), 0);
-            _trials[group.Name] = last;
-        }
+        if (!_attempts.TryGetValue(group.Name, out Attempt? last) || last.Trial.Version != version || nowMs >= last.RepeatAtMs)
+            _attempts[group.Name] = last = new Attempt(versions.NewTrial(group, version), ReportAtMs: nowMs + RepeatAfterMs);
 
         if (!last.Trial.Advance(nowMs))
+        {
+            if (nowMs < last.ReportAtMs)
+                return false;
+            _attempts[group.Name] = last with { ReportAtMs = nowMs + RepeatAfterMs };
+            log.VersionDelayed(version, group.Machine, group.Name, last.Trial.Delay);
             return false;
+        }
+
         if (last.Trial.Failure is not { } failure)
             return true;
-        if (last.EndedAtMs == 0)
+        if (last.RepeatAtMs is null)
         {
-            _trials[group.Name] = last with { EndedAtMs = nowMs };
+            _attempts[group.Name] = last with { RepeatAtMs = nowMs + RepeatAfterMs };
             log.VersionNotActivated(version, group.Machine, group.Name, failure);
         }
 
         return false;
     }
+
+    private sealed record Attempt(VersionTrial Trial, long ReportAtMs, long? RepeatAtMs = null);
 }

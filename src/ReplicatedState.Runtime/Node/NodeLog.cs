@@ -143,6 +143,13 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(30, LogLevel.Information, "Group {Group} ({GroupName}): members become {Configuration}, with the entry at {Index}")]
     public partial void ConfigurationProposed(GroupId group, string groupName, string configuration, ulong index);
 
+    [LoggerMessage(
+        34,
+        LogLevel.Warning,
+        "Version {Version} of the machine '{Machine}' isn't activated yet, because its trial in the group '{Group}' hasn't ended on this "
+        + "node: {Delay}")]
+    public partial void VersionDelayed(int version, string machine, string group, string delay);
+
     [LoggerMessage(40, LogLevel.Critical, "{Sentence}")]
     public partial void Quarantined(string sentence);
 

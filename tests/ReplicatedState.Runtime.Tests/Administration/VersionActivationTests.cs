@@ -192,7 +192,7 @@ public sealed class VersionActivationTests
     }
 
     [Fact]
-    public void Automatic_activation_waits_while_the_replica_for_its_trial_lags()
+    public void Automatic_activation_waits_and_warns_while_the_replica_for_its_trial_lags()
     {
         TestCluster cluster = OldCluster(auto: true);
         (TestNode lagging, TestNode leader, TestNode last) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
@@ -201,7 +201,10 @@ public sealed class VersionActivationTests
         PoisonWithout(cluster, lagging, leader);
 
         Install<SecondWithMigration>(cluster, last, settled: false);
-        cluster.RunFor(5_000);
+        cluster.RunFor(30_000);
+        Assert.Equal(0, lagging.Log.Count("isn't activated yet"));
+        cluster.RunFor(60_000);
+        Assert.Equal(1, lagging.Log.Count("hasn't ended on this node: its replica lags"));
         cluster.Network.Heal();
         cluster.RunFor(5_000);
 
