@@ -146,7 +146,8 @@ internal sealed class SimulatedStation(int number, ulong diskSeed, long wallSkew
             {
                 SegmentBytes = options.JournalSegmentBytes,
                 ZeroFillBytes = 8 * 1024,
-                GatheredBytesMax = 16 * 1024
+                GatheredBytesMax = 16 * 1024,
+                RecordsNewestSegment = true,
             });
     }
 

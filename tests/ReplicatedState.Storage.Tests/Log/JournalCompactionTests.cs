@@ -30,7 +30,6 @@ public sealed class JournalCompactionTests
         using var store = JournalLogStore.Open(_disk, Directory, new() { SegmentBytes = SegmentBytes, ZeroFillBytes = 4096 });
         store.Write(GroupId.System, Append(Entry(1, 1, "in every oldest segment")).With(new HardState(1, default, 0)));
         store.Write(Busy, HardState(1, 0, 0));
-        HashSet<string> written = [];
         for (ulong index = 1; index <= Segments * EntriesPerSegment; index++)
         {
             store.Write(Busy, Append(Entry(index, 1, payload)));
@@ -48,10 +47,10 @@ public sealed class JournalCompactionTests
             }
 
             Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4);
-            written.UnionWith(_disk.ListFiles(Directory).Where(IsSegment));
         }
 
-        Assert.InRange((ulong)written.Count, Segments * 9 / 10, Segments * 103 / 100);
+        Assert.True(JournalSegment.TryParseName(_disk.ListFiles(Directory).Where(IsSegment).Max()!, out ulong written));
+        Assert.InRange(written, Segments * 9 / 10, Segments * 103 / 100);
     }
 
     private static bool IsSegment(string name) => JournalSegment.TryParseName(name, out _);

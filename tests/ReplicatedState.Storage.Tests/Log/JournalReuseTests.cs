@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Testing;
@@ -13,14 +14,16 @@ public sealed class JournalReuseTests
     private const int PageBytes = 4096;
     private static readonly GroupId Group = new(1);
     private static readonly byte[] Old = [.. Enumerable.Repeat((byte)'o', SegmentBytes)];
-    private SimulatedDisk _disk = new(21);
+    private static readonly JournalLogStoreOptions Options =
+        new() { SegmentBytes = SegmentBytes, ZeroFillBytes = 4 * PageBytes, RecordsNewestSegment = true };
+    private readonly SimulatedDisk _disk = new(21);
     private ulong _last;
 
     [Fact]
     public void A_reused_file_gets_zeros_only_to_the_end_of_the_written_page()
     {
         using JournalLogStore store = Open();
-        ReuseFirstSegment(store, Old);
+        ReuseFirstSegment(store);
 
         byte[] bytes = Contents(Files()[^1]);
 
@@ -28,29 +31,60 @@ public sealed class JournalReuseTests
         Assert.Equal(Old[PageBytes..], bytes[PageBytes..]);
     }
 
-    [Fact]
-    public void A_record_in_an_old_command_is_not_taken_for_damage()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_batch_in_an_old_command_is_not_taken_for_damage(bool isKilledBeforeFirstWrite)
     {
-        int payloadAt;
-        using (JournalLogStore rehearsal = Open())
-        {
-            Write(rehearsal, Old);
-            payloadAt = Contents(Files()[0]).AsSpan().IndexOf(Old);
-        }
-
-        // Batch records that would be valid at their offsets, if the next segments were numbered by counting.
-        byte[] forged = new byte[SegmentBytes];
-        var batch = new JournalRecord(JournalRecordType.Batch, default, default, 0, 0, 0, 0);
-        for (int guess = 0, at = 2 * PageBytes; guess < 16; guess++, at += batch.SizeBytes)
-            batch.Write(forged.AsSpan(at), default, (ulong)(guess / 2) << (guess % 2 * 32), payloadAt + at, batch: 0);
-        (_disk, _last) = (new SimulatedDisk(22), 0);
-        using (JournalLogStore store = Open())
-            ReuseFirstSegment(store, forged);
-        Assert.Equal(payloadAt + (2 * PageBytes), Contents(Files()[^1]).AsSpan().IndexOf(forged.AsSpan(2 * PageBytes, PageBytes)));
+        JournalLogStore store = Open();
+        DropSegments(store, 1);
+        byte[] forged = new byte[JournalRecord.HeaderBytes];
+        new JournalRecord(JournalRecordType.Batch, default, default, 0, 0, 0, 0).Write(forged, default, 3, 2 * PageBytes, batch: 0);
+        Overwrite(Files()[0], 2 * PageBytes, forged);
+        store.Write(Group, Append(new Entry(++_last, 1, EntryKind.Command, 0, Payload.Of(Old))));
+        store.Sync();
+        store.Write(Group, HardState(1, 0, 0));
+        if (!isKilledBeforeFirstWrite)
+            store.Sync();
+        _disk.KillProcess();
+        Assert.Equal(2 * PageBytes, Contents($"{Directory}/{JournalSegment.NameOf(3)}").AsSpan().IndexOf(forged));
 
         using JournalLogStore again = Open();
 
         Assert.Equal(_last, again.Load(Group).LastIndex);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(PageBytes)]
+    public void Damage_in_a_reused_file_is_refused(int offset)
+    {
+        using (JournalLogStore store = Open())
+        {
+            ReuseFirstSegment(store);
+            Write(store, Old[..PageBytes]);
+        }
+
+        _disk.FlipBit(Files()[^1], offset, bit: 0);
+
+        Assert.Contains(Files()[^1], Assert.Throws<StorageFailedException>(() => Open()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_size_that_old_bytes_state_is_not_allocated()
+    {
+        byte[] header = new byte[JournalRecord.HeaderBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(header.AsSpan(4), 32 * SegmentBytes);
+        header[8] = 1;
+        _disk.CreateDirectory(Directory);
+        using IStorageFile file = _disk.Open($"{Directory}/old", FileOpenMode.New);
+        file.Write(0, header);
+        file.SetLength(33 * SegmentBytes);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Assert.False(new SegmentReader(file, 1).TryRead(0, 0, out _, out _));
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * SegmentBytes);
     }
 
     [Theory]
@@ -59,10 +93,10 @@ public sealed class JournalReuseTests
     public void Two_spares_are_kept_unless_the_disk_is_nearly_full(long capacityBytes, int spares)
     {
         using JournalLogStore store = Open();
-        DropSegments(store, 4, Old);
+        DropSegments(store, 4);
         _disk.CapacityBytes = capacityBytes;
 
-        DropSegments(store, 1, Old);
+        DropSegments(store, 1);
 
         Assert.Equal(1 + spares, Files().Count);
     }
@@ -71,7 +105,7 @@ public sealed class JournalReuseTests
     public void A_start_deletes_the_spares_without_reading_them()
     {
         using (JournalLogStore store = Open())
-            DropSegments(store, 2, Old);
+            DropSegments(store, 2);
         List<string> spares = Files()[..2];
         spares.ForEach(spare => _disk.FlipBit(spare, SegmentBytes / 2, bit: 0));
 
@@ -88,30 +122,30 @@ public sealed class JournalReuseTests
         List<string> before = Files();
         using JournalLogStore store = Open();
 
-        DropSegments(store, 0, Old);
+        DropSegments(store, 0);
 
         Assert.Empty(Files().Intersect(before));
     }
 
     private JournalLogStore Open()
     {
-        var store = JournalLogStore.Open(_disk, Directory, new() { SegmentBytes = SegmentBytes, ZeroFillBytes = 4 * PageBytes });
+        var store = JournalLogStore.Open(_disk, Directory, Options);
         store.Write(Group, HardState(1, 0, 0));
         return store;
     }
 
-    private void ReuseFirstSegment(JournalLogStore store, byte[] firstCommand)
+    private void ReuseFirstSegment(JournalLogStore store)
     {
-        DropSegments(store, 1, firstCommand);
+        DropSegments(store, 1);
         Write(store, Old);
         Write(store, [1]);
     }
 
     /// <summary>Fills segments with one command each, and compacts the whole log.</summary>
-    private void DropSegments(JournalLogStore store, int count, byte[] command)
+    private void DropSegments(JournalLogStore store, int count)
     {
         for (int i = 0; i < count; i++)
-            Write(store, command);
+            Write(store, Old);
         store.SetSnapshot(Group, Snapshot(_last, 1));
         store.Compact(Group, new LogPosition(_last, 1));
         SyncAndMaintain(store);
@@ -131,7 +165,14 @@ public sealed class JournalReuseTests
         }
     }
 
-    private List<string> Files() => [.. _disk.ListFiles(Directory).Select(static name => $"{Directory}/{name}")];
+    private List<string> Files() =>
+        [.. _disk.ListFiles(Directory).Where(static name => name != NewestSegment.FileName).Select(static name => $"{Directory}/{name}")];
+
+    private void Overwrite(string path, long offset, byte[] bytes)
+    {
+        using IStorageFile file = _disk.Open(path, FileOpenMode.Existing);
+        file.Write(offset, bytes);
+    }
 
     private byte[] Contents(string path)
     {

@@ -12,7 +12,7 @@ public sealed class JournalPowerCutTests
 
     // Small enough that a run goes through many segments, and that some batches are written in pieces.
     private static readonly JournalLogStoreOptions Small =
-        new() { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024, GatheredBytesMax = 1024 };
+        new() { SegmentBytes = 4 * 1024, ZeroFillBytes = 2 * 1024, GatheredBytesMax = 1024, RecordsNewestSegment = true };
 
     [Fact]
     public void Power_cuts_during_and_after_the_deletion_of_segments_lose_nothing()

@@ -27,8 +27,9 @@ internal sealed class JournalFiles
             _starts.Add(number, SegmentStart.TryRead(new SegmentReader(file, number), out SegmentStart start) ? start : null);
         }
 
-        FindChain();
-        if (NewestSegment.Read(disk, directory) is var newest && newest > Chain.LastOrDefault().Number)
+        ulong newest = NewestSegment.Read(disk, directory);
+        FindChain(isNewestRecorded: newest > 0);
+        if (newest > Chain.LastOrDefault().Number)
             throw Refusal(directory, $"{PathOf(newest)} is missing or its start is damaged, although the segment was synced");
     }
 
@@ -54,9 +55,9 @@ internal sealed class JournalFiles
 
     /// <summary>
     /// Follows the chain backwards from the newest segment with a complete start. Newer segments, whose start isn't complete, are the torn
-    /// end of the journal, unless something was synced in them.
+    /// end of the journal, unless something was synced in them. Without a record of the newest segment, only a batch shows that.
     /// </summary>
-    private void FindChain()
+    private void FindChain(bool isNewestRecorded)
     {
         ulong next = 0;
         foreach ((ulong number, SegmentStart? start) in _starts.Reverse())
@@ -67,8 +68,10 @@ internal sealed class JournalFiles
                 break;
             }
 
+            if (isNewestRecorded)
+                continue;
             using IStorageFile file = Open(number);
-            if (new SegmentReader(file, number).FindBatch(0) is var batch and >= 0)
+            if (new SegmentReader(file, number).FindBatch(0, salt: 0) is var batch and >= 0)
                 throw Damaged(number, 0, $"the segment's start isn't whole, although a batch at offset {batch} follows it");
         }
 

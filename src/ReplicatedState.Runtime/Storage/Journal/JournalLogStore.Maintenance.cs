@@ -73,7 +73,7 @@ public sealed partial class JournalLogStore
     private void DropSegments(int count)
     {
         for (int i = 0; i < count; i++)
-            _spares.Drop(_segments[i], mayKeep: _segments[i].Number >= _firstOfRun);
+            _spares.Drop(_segments[i], isOfThisRun: _segments[i].Number >= _firstOfRun);
         _segments.RemoveRange(0, count);
         _disk.SyncDirectory(_directory);
     }

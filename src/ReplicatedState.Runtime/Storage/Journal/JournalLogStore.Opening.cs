@@ -61,7 +61,7 @@ public sealed partial class JournalLogStore
         ulong number = _firstOfRun = files.Highest + 1;
         // The oldest segment may be the one that this new one replaces.
         ulong oldest = _segments.Find(segment => segment.Number >= recovery.Oldest)?.Number ?? number;
-        BeginSegment(CreateSegment(number), recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatchRecords });
+        BeginSegment(number, recovery.GoOn with { Oldest = oldest, Records = _groups.Count + recovery.LastBatchRecords });
         recovery.CopyLastBatch(_writer);
         foreach (JournalGroup log in _groups.Values)
         {

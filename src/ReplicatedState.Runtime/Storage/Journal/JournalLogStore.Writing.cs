@@ -24,17 +24,13 @@ public sealed partial class JournalLogStore
         if (!_writer.IsSegmentDue)
             return _writer.BeginBatch();
         JournalSegment full = _writer.Active;
-        BeginSegment(
-            _spares.TryFollow(full) ?? CreateSegment(full.Number + 1),
-            new SegmentStart(full.Number, full.End, full.LastChecksum, _segments[0].Number, _groups.Count));
+        BeginSegment(full.Number + 1, new SegmentStart(full.Number, full.End, full.LastChecksum, _segments[0].Number, _groups.Count));
         return true;
     }
 
-    private JournalSegment CreateSegment(ulong number) =>
-        new(number, _disk.Open(Path.Combine(_directory, JournalSegment.NameOf(number)), FileOpenMode.New));
-
-    private void BeginSegment(JournalSegment segment, in SegmentStart start)
+    private void BeginSegment(ulong number, in SegmentStart start)
     {
+        JournalSegment segment = _spares.Create(number);
         _segments.Add(segment);
         _disk.SyncDirectory(_directory);
         _writer.Begin(segment, start);

@@ -19,8 +19,9 @@ public sealed record JournalLogStoreOptions
     public int GatheredBytesMax { get; init; } = 1024 * 1024;
 
     /// <summary>
-    /// Whether a file names the newest segment, so that its loss is refused. <c>storage.type: journal</c> sets it. Default: false, because
-    /// releases without this option refuse a directory with that file.
+    /// Whether a file names the newest segment, so that its loss is refused. With it, the store also reuses the files of up to two dropped
+    /// segments, which need no zeros. <c>storage.type: journal</c> sets it. Default: false, because releases without this option refuse a
+    /// directory with that file.
     /// </summary>
     public bool RecordsNewestSegment { get; init; }
 }

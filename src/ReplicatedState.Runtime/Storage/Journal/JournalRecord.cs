@@ -86,12 +86,16 @@ internal readonly record struct JournalRecord(
     /// <summary>The payload of the record at the beginning of some bytes.</summary>
     public ReadOnlySpan<byte> PayloadIn(ReadOnlySpan<byte> from) => from.Slice(HeaderBytes, PayloadBytes);
 
-    private static uint Checksum(ReadOnlySpan<byte> record, ulong segment, long offset, uint batch)
+    /// <summary>The state of the checksum before the record's own bytes.</summary>
+    public static uint BeginChecksum(ReadOnlySpan<byte> header, ulong segment, long offset, uint batch)
     {
         Span<byte> seed = stackalloc byte[SeedBytes];
         BinaryPrimitives.WriteUInt64LittleEndian(seed, segment);
         BinaryPrimitives.WriteInt64LittleEndian(seed[8..], offset);
-        BinaryPrimitives.WriteUInt64LittleEndian(seed[16..], StandsAlone(record[9]) ? 0 : batch);
-        return Crc32C.Of(seed, record[sizeof(uint)..]);
+        BinaryPrimitives.WriteUInt64LittleEndian(seed[16..], StandsAlone(header[9]) ? 0 : batch);
+        return Crc32C.Continue(uint.MaxValue, seed);
     }
+
+    private static uint Checksum(ReadOnlySpan<byte> record, ulong segment, long offset, uint batch) =>
+        ~Crc32C.Continue(BeginChecksum(record, segment, offset, batch), record[sizeof(uint)..]);
 }

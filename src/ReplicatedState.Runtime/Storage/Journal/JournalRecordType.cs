@@ -6,14 +6,14 @@ namespace ReplicatedState.Runtime.Storage;
 internal enum JournalRecordType : byte
 {
     /// <summary>
-    /// The first record of a segment. Index and term are the number and the end of the segment before it (0: none); see
-    /// <see cref="SegmentStart"/>.
+    /// The first record of a segment. Index and term are the number and the end of the segment before it (0: none), and the log time is
+    /// the salt; see <see cref="SegmentStart"/>.
     /// </summary>
     SegmentStart = 1,
 
     /// <summary>
     /// Begins the records that one sync covers. Its existence proves that everything before it was synced. Term is the checksum of the
-    /// record before it.
+    /// record before it, and index is the segment's salt.
     /// </summary>
     Batch = 2,
 
@@ -35,7 +35,7 @@ internal enum JournalRecordType : byte
     /// <summary>An entry behind the last one.</summary>
     Entry = 8,
 
-    /// <summary>An existing entry, copied out of a segment that is about to be deleted.</summary>
+    /// <summary>An existing entry, copied out of a segment that is about to be dropped.</summary>
     MovedEntry = 9,
 
     /// <summary>Index is the number of the oldest segment that is still needed.</summary>

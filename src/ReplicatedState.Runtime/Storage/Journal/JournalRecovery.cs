@@ -96,7 +96,7 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
     {
         var reader = new SegmentReader(segment.File, segment.Number);
         (long lastBatch, long end) = FindLastBatch(reader);
-        if (reader.FindBatch(end) is var batch and >= 0)
+        if (reader.FindBatch(end, start.Salt) is var batch and >= 0)
             throw files.Damaged(segment.Number, end, $"there is no valid record, although a batch at offset {batch} follows");
         if (ReadRecords(segment, end, isFirst, lastBatch) < end)
             throw Changed(segment.File);

@@ -7,12 +7,18 @@ namespace ReplicatedState.Runtime.Storage;
 internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStoreOptions options)
 {
     private const int PageBytes = 4096;
+
+    /// <summary>Odd, so that the digest of the checksums loses none of them.</summary>
+    private const ulong DigestFactor = 0x9E3779B97F4A7C15;
+
     private byte[] _gathered = new byte[2 * PageBytes];
     private int _gatheredBytes;
     private long _filledTo;
     private long _unsyncedBytes;
     private long _lastSyncedBytes;
     private ulong _newestSynced;
+    private ulong _digest;
+    private ulong _salt;
     private uint _batch;
     private bool _isBatchOpen;
 
@@ -37,8 +43,9 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         Invariant.Holds(_gatheredBytes == 0 && !HasUnsynced, "a segment begins after a sync");
         Active = segment;
         _filledTo = segment.File.Length;
+        _salt = _filledTo == 0 ? 0 : _digest;
         Span<byte> payload = stackalloc byte[SegmentStart.PayloadBytes];
-        JournalRecord record = start.ToRecord(payload);
+        JournalRecord record = (start with { Salt = _salt }).ToRecord(payload);
         _batch = 0;
         _isBatchOpen = true;
         Append(record, payload);
@@ -50,7 +57,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     {
         if (_isBatchOpen)
             return false;
-        var record = new JournalRecord(JournalRecordType.Batch, default, default, 0, Active.LastChecksum, 0, 0);
+        var record = new JournalRecord(JournalRecordType.Batch, default, default, _salt, Active.LastChecksum, 0, 0);
         _isBatchOpen = true;
         Gather(record, default);
         _batch = Active.LastChecksum;
@@ -129,6 +136,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
             Array.Resize(ref _gathered, Math.Max(_gathered.Length * 2, _gatheredBytes + size + PageBytes));
         long offset = Active.End;
         Active.LastChecksum = record.Write(_gathered.AsSpan(_gatheredBytes), payload, Active.Number, offset, _batch);
+        _digest = (_digest + Active.LastChecksum) * DigestFactor;
         _gatheredBytes += size;
         Active.End += size;
         return new EntryPlace(Active, offset, size, _batch, record.Term);

@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace ReplicatedState.Runtime.Storage;
 
 /// <summary>Reads a segment through a window, so that opening a log takes little more memory than its largest record.</summary>
@@ -18,8 +20,8 @@ internal sealed class SegmentReader(IStorageFile file, ulong number, long end = 
     public bool TryRead(long offset, uint batch, out JournalRecord record, out uint checksum)
     {
         long size = JournalRecord.StatedSize(Bytes(offset, JournalRecord.HeaderBytes));
-        ReadOnlySpan<byte> bytes = size <= Math.Min(_end - offset, Array.MaxLength) ? Bytes(offset, (int)size) : default;
-        return JournalRecord.TryRead(bytes, number, offset, batch, out record, out checksum);
+        bool isRead = size <= Math.Min(_end - offset, Array.MaxLength) && (size <= _window.Length || HasChecksum(offset, size, batch));
+        return JournalRecord.TryRead(isRead ? Bytes(offset, (int)size) : default, number, offset, batch, out record, out checksum);
     }
 
     /// <summary>The payload of the record that was just read; valid until the next read.</summary>
@@ -29,16 +31,28 @@ internal sealed class SegmentReader(IStorageFile file, ulong number, long end = 
     /// The offset at which a batch begins, at or after that of a record; −1 if there is none. A batch is recognised without what is before
     /// it, and has no payload.
     /// </summary>
-    public long FindBatch(long from)
+    public long FindBatch(long from, ulong salt)
     {
         for (long offset = from; offset + JournalRecord.HeaderBytes <= _end; offset += JournalRecord.Alignment)
         {
             if (JournalRecord.TryRead(Bytes(offset, JournalRecord.HeaderBytes), number, offset, 0, out JournalRecord record, out _)
-                && record.Type == JournalRecordType.Batch)
+                && record.Type == JournalRecordType.Batch
+                && record.Index == salt)
                 return offset;
         }
 
         return -1;
+    }
+
+    /// <summary>Checks a record before the window grows for it: an old command in a reused file can state any size.</summary>
+    private bool HasChecksum(long offset, long size, uint batch)
+    {
+        ReadOnlySpan<byte> header = Bytes(offset, JournalRecord.HeaderBytes);
+        uint stated = BinaryPrimitives.ReadUInt32LittleEndian(header);
+        uint crc = JournalRecord.BeginChecksum(header, number, offset, batch);
+        for (long at = sizeof(uint); at < size; at += StepBytes)
+            crc = Crc32C.Continue(crc, Bytes(offset + at, (int)Math.Min(StepBytes, size - at)));
+        return ~crc == stated;
     }
 
     /// <summary>Returns fewer bytes at the end.</summary>

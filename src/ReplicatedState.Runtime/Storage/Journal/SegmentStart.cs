@@ -17,12 +17,19 @@ internal readonly record struct SegmentStart(ulong Previous, long PreviousEnd, u
 {
     public const int PayloadBytes = 16;
 
+    /// <summary>
+    /// The number that every batch of the segment repeats; 0 in a new file. In a reused one, old commands follow the end, and one of their
+    /// millions of offsets may match a checksum of 32 bits. No client knows the salt: it is a digest of all records that the run has
+    /// written, with their times.
+    /// </summary>
+    public ulong Salt { get; init; }
+
     public JournalRecord ToRecord(Span<byte> payload)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(payload, Oldest);
         BinaryPrimitives.WriteUInt32LittleEndian(payload[8..], PreviousChecksum);
         BinaryPrimitives.WriteInt32LittleEndian(payload[12..], Records);
-        return new JournalRecord(JournalRecordType.SegmentStart, default, default, Previous, (ulong)PreviousEnd, 0, PayloadBytes);
+        return new JournalRecord(JournalRecordType.SegmentStart, default, default, Previous, (ulong)PreviousEnd, (long)Salt, PayloadBytes);
     }
 
     /// <summary>Reads the start of a segment; false if it, or a record that belongs to it, isn't intact.</summary>
@@ -37,7 +44,10 @@ internal readonly record struct SegmentStart(ulong Previous, long PreviousEnd, u
             (long)record.Term,
             BinaryPrimitives.ReadUInt32LittleEndian(payload[8..]),
             BinaryPrimitives.ReadUInt64LittleEndian(payload),
-            BinaryPrimitives.ReadInt32LittleEndian(payload[12..]));
+            BinaryPrimitives.ReadInt32LittleEndian(payload[12..]))
+        {
+            Salt = (ulong)record.LogTimeMs,
+        };
         long offset = record.SizeBytes;
         for (int i = 0; i < start.Records; i++)
         {

@@ -3,7 +3,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// <summary>Keeps the files of dropped segments for later ones, which then need neither zeros nor new blocks of the file system.</summary>
 /// <remarks>
 /// A spare keeps its name and loses its start, so the next start of the store deletes it as a leftover. Its old records aren't valid in the
-/// new segment, because checksums cover the segment's number.
+/// new segment, because checksums cover the segment's number. Its old commands can't pose as a batch: see <see cref="SegmentStart.Salt"/>.
 /// </remarks>
 internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStoreOptions options)
 {
@@ -16,14 +16,15 @@ internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStor
     private bool HasRoom => disk.FreeBytes(directory) >= Math.Max(16 * options.SegmentBytes, disk.TotalBytes(directory) / 10);
 
     /// <summary>Closes a segment that the journal doesn't need, and keeps or deletes its file.</summary>
-    public void Drop(JournalSegment segment, bool mayKeep)
+    public void Drop(JournalSegment segment, bool isOfThisRun)
     {
-        bool hasRoom = HasRoom;
-        bool keeps = mayKeep && hasRoom && _paths.Count < CountMax;
+        // The salt is lost with a damaged start, so only the record of the newest segment shows that a reused file was synced.
+        bool mayKeep = options.RecordsNewestSegment && HasRoom;
+        bool keeps = mayKeep && isOfThisRun && _paths.Count < CountMax;
         string path = segment.File.Path;
         if (keeps)
         {
-            // A segment with a start counts as damaged if it is cut. The cut ensures that no old command outlasts the next use.
+            // A segment with a start counts as damaged if it is cut. The cut ensures that no old command outlasts a whole use.
             segment.File.WriteZeros(0, JournalRecord.HeaderBytes);
             segment.File.SyncData();
             segment.File.SetLength(options.SegmentBytes);
@@ -34,20 +35,16 @@ internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStor
             _paths.Enqueue(path);
         else
             disk.Delete(path);
-        while (!hasRoom && _paths.TryDequeue(out string? spare))
+        while (!mayKeep && _paths.TryDequeue(out string? spare))
             disk.Delete(spare);
     }
 
-    /// <summary>Renames a spare to the successor of a segment; null if there is none. The caller syncs the directory.</summary>
-    public JournalSegment? TryFollow(JournalSegment previous)
+    /// <summary>Opens the file of a new segment: a spare, or else an empty one. The caller syncs the directory.</summary>
+    public JournalSegment Create(ulong number)
     {
-        if (!_paths.TryDequeue(out string? spare))
-            return null;
-
-        // The file holds old commands. A client that could predict the number could have put a valid record into one, which would look
-        // like damage. It can't predict the checksum, which depends on the times and batches of all earlier entries.
-        ulong number = (((previous.Number >> 32) + 1) << 32) | previous.LastChecksum;
         string path = Path.Combine(directory, JournalSegment.NameOf(number));
+        if (!_paths.TryDequeue(out string? spare))
+            return new JournalSegment(number, disk.Open(path, FileOpenMode.New));
         disk.Rename(spare, path);
         return new JournalSegment(number, disk.Open(path, FileOpenMode.Existing));
     }
