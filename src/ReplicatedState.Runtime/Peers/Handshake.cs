@@ -220,6 +220,19 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
         return claim;
     }
 
+    /// <summary>Records that a node has joined the cluster since its greeting, so that it is dialled even if the records lag.</summary>
+    public void HasJoined(RaftId other, Guid cluster)
+    {
+        lock (_gate)
+        {
+            if (_heard.GetValueOrDefault(other) is not { Cluster: null } before)
+                return;
+            _heard[other] = before with { Cluster = cluster };
+        }
+
+        Interlocked.Increment(ref _changes);
+    }
+
     /// <summary>
     /// A member that connects from a new address has moved, or is a copy of its data directory. As long as a node answers at the recorded
     /// address, that node is the member. Another node that was seen at the same time stays marked as a copy: it lacks what the member has

@@ -60,6 +60,7 @@ internal sealed class PeerFrameSink(
         {
             // The node may have become a member after its greeting.
             peers.Find(from)?.HasJoined(cluster);
+            handshake.HasJoined(from, cluster);
             _knownAsMember = true;
         }
 

@@ -34,6 +34,28 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void A_member_that_missed_an_addition_catches_up_when_the_new_node_leads()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode lagging = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        cluster.RunFor(1_000); // it greets the founders before it has a cluster
+        foreach (TestNode other in cluster.Nodes)
+            cluster.Network.Cut(other.Address, lagging.Address);
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        foreach (string group in new[] { SystemMachine.MachineName, TestCluster.Machine })
+            Done(cluster, newcomer.Administer(AdministrationAction.TransferLeadership, newcomer.Name, group: group));
+        Add(cluster, "a", 5);
+
+        cluster.Network.Heal();
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        cluster.AssertReplicasBecomeEqual();
+        Assert.True(newcomer.Leads(SystemMachine.MachineName));
+    }
+
+    [Fact]
     public void A_learner_follows_without_a_vote_until_it_is_promoted()
     {
         TestCluster cluster = TestCluster.Formed(3);
