@@ -38,8 +38,11 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
 
         _seen = cluster;
         WarnOfStrangers(cluster);
-        _isRemoved = HasLeft || PeersSayRemoved();
-        string? apart = WhyApart();
+        bool hasLeft = HasLeft(cluster);
+        _isRemoved = hasLeft || PeersSayRemoved();
+        string? apart = hasLeft
+            ? $"Node '{node.Options.Name}' was removed from the cluster. Stop it; or empty its data directory and add it as a new member."
+            : WhyApart();
         if (apart is not null && apart != _apart)
             node.Log.Refused(apart);
         return _apart = apart;
@@ -77,8 +80,16 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
         }
     }
 
-    private bool HasLeft => replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { Voters.Length: > 0 } members
-        && !members.IsMember(node.Identity.RaftId);
+    /// <summary>
+    /// A configuration without this node isn't enough: a joining node reads those from before its addition. So the records must agree.
+    /// </summary>
+    private bool HasLeft(SystemState cluster)
+    {
+        RaftId own = node.Identity.RaftId;
+        return (cluster.Members.GetValueOrDefault(own)?.Standing == MemberStanding.Leaving || cluster.Removed.Contains(own))
+            && replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { Voters.Length: > 0 } members
+            && !members.IsMember(own);
+    }
 
     /// <summary>A node that was away during its removal, or has restarted since, learns of it only from refusals.</summary>
     private bool PeersSayRemoved()
@@ -96,9 +107,6 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
 
     private string? WhyApart()
     {
-        if (HasLeft)
-            return $"Node '{node.Options.Name}' was removed from the cluster. "
-                + "Stop it; or empty its data directory and add it as a new member.";
         // The data directory holds a cluster of one, although this node was to be a member of a larger one. It would accept writes that the
         // others never see.
         if (view.State.Members.Count == 1 && node.Options.Peers.Count > 1 && handshake.Foreign is { } foreign)

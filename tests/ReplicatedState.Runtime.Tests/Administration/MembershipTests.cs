@@ -4,86 +4,12 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using static ReplicatedState.Runtime.Tests.Administration.MembershipSteps;
 
 namespace ReplicatedState.Runtime.Tests.Administration;
 
 public sealed class MembershipTests
 {
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_new_node_joins_every_group_whichever_node_is_asked(bool askLeader)
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        Add(cluster, "a", 5);
-        TestNode newcomer = cluster.AddNewcomer();
-        newcomer.Start();
-        TestNode asked = cluster.Nodes.First(node => node != newcomer && node.Leads(SystemMachine.MachineName) == askLeader);
-        Done(cluster, asked.Administer(AdministrationAction.AddMember, newcomer.Name));
-
-        Assert.Equal(4, VotersOf(cluster, TestCluster.Machine));
-        Assert.Equal(4, VotersOf(cluster, SystemMachine.MachineName));
-        Assert.Equal(NodeState.Running, newcomer.Running!.Status.State);
-        Add(cluster, "a", 6);
-        cluster.AssertReplicasBecomeEqual();
-
-        // With one founder stopped, the new node is needed for a majority.
-        cluster.Nodes.First(node => node != newcomer && !node.Leads()).Kill();
-        Add(cluster, "a", 7);
-        cluster.AssertAllCallsEnded();
-    }
-
-    [Fact]
-    public void A_member_that_missed_an_addition_catches_up_when_the_new_node_leads()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        TestNode lagging = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
-        TestNode newcomer = cluster.AddNewcomer();
-        newcomer.Start();
-        cluster.RunFor(1_000); // it greets the founders before it has a cluster
-        foreach (TestNode other in cluster.Nodes)
-            cluster.Network.Cut(other.Address, lagging.Address);
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
-        foreach (string group in new[] { SystemMachine.MachineName, TestCluster.Machine })
-            Done(cluster, newcomer.Administer(AdministrationAction.TransferLeadership, newcomer.Name, group: group));
-        Add(cluster, "a", 5);
-
-        cluster.Network.Heal();
-
-        cluster.RunUntil(() => cluster.IsSettled);
-        cluster.AssertReplicasBecomeEqual();
-        Assert.True(newcomer.Leads(SystemMachine.MachineName));
-    }
-
-    [Fact]
-    public void A_learner_follows_without_a_vote_until_it_is_promoted()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        TestNode newcomer = cluster.AddNewcomer();
-        newcomer.Start();
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name, asLearner: true));
-        Assert.Equal(3, VotersOf(cluster, TestCluster.Machine));
-        Add(cluster, "a", 5);
-        cluster.AssertReplicasBecomeEqual();
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.PromoteMember, newcomer.Name));
-        Assert.Equal(4, VotersOf(cluster, TestCluster.Machine));
-        Assert.Equal(4, VotersOf(cluster, SystemMachine.MachineName));
-    }
-
-    [Fact]
-    public void A_new_node_gets_a_snapshot_where_the_log_was_compacted()
-    {
-        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { SnapshotThreshold = 50, TrailingLogs = 10 });
-        for (int i = 0; i < 300; i++)
-            Add(cluster, "k" + (i % 7), 1);
-        cluster.RunUntil(() => cluster.Leader.Group()!.FirstIndex > 100);
-        TestNode newcomer = cluster.AddNewcomer();
-        newcomer.Start();
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
-        cluster.AssertReplicasBecomeEqual();
-        Assert.True(newcomer.Group()!.SnapshotIndex > 0, "the new node started from a snapshot");
-    }
-
     [Fact]
     public void A_removed_member_leaves_every_group_and_is_told_of_its_removal()
     {
@@ -128,41 +54,6 @@ public sealed class MembershipTests
     }
 
     [Fact]
-    public void A_joining_node_that_knows_only_a_follower_is_reached_by_the_leader()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        TestNode other = cluster.Nodes.First(static node => !node.Leads(SystemMachine.MachineName));
-        TestNode newcomer = cluster.AddNewcomer();
-        newcomer.Options = newcomer.Options with
-        {
-            Peers = [.. newcomer.Options.Peers.Where(peer => peer.Name == other.Name || peer.Name == newcomer.Name)]
-        };
-        newcomer.Start();
-        Done(cluster, other.Administer(AdministrationAction.AddMember, newcomer.Name));
-        cluster.AssertReplicasBecomeEqual();
-    }
-
-    [Fact]
-    public void A_member_that_is_wiped_again_before_its_readmission_is_readmitted_with_its_latest_id()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        TestNode wiped = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
-        wiped.Kill();
-        wiped.Wipe();
-        wiped.Start();
-        cluster.RunUntil(() => cluster.Leader.Log.Count($"WipedNode: node '{wiped.Name}'") > 0);
-        wiped.Kill();
-        TestNode.Order first = cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name, timeoutMs: 3_000);
-        cluster.RunUntil(() => first.Outcome is not null);
-        wiped.Wipe();
-        wiped.Start();
-        cluster.RunFor(3_000);
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name));
-        cluster.AssertReplicasBecomeEqual();
-        Assert.Equal(3, cluster.Leader.Running!.Status.Members.Count);
-    }
-
-    [Fact]
     public void Leadership_is_not_handed_to_a_member_that_does_not_answer()
     {
         TestCluster cluster = TestCluster.Formed(3);
@@ -187,47 +78,6 @@ public sealed class MembershipTests
         Assert.Equal(2, VotersOf(cluster, TestCluster.Machine));
         Assert.Equal(2, VotersOf(cluster, SystemMachine.MachineName));
         Add(cluster, "a", 1);
-    }
-
-    [Fact]
-    public void A_wiped_node_is_readmitted_under_its_name_with_the_id_of_its_new_directory()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        Add(cluster, "a", 5);
-        TestNode wiped = cluster.Nodes.First(node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
-        RaftId before = wiped.Running!.Status.Identity!.RaftId;
-        wiped.Kill();
-        wiped.Wipe();
-        wiped.Start();
-        Assert.NotEqual(before, wiped.Running!.Status.Identity!.RaftId);
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name));
-
-        GroupStatus group = cluster.Leader.Group()!;
-        Assert.Equal(3, group.CommittedConfiguration.Voters.Length);
-        Assert.DoesNotContain(before, group.CommittedConfiguration.Members());
-        Add(cluster, "a", 6);
-        cluster.AssertReplicasBecomeEqual();
-    }
-
-    [Fact]
-    public void A_member_that_missed_a_readmission_follows_the_readmitted_node_as_leader()
-    {
-        TestCluster cluster = TestCluster.Formed(5);
-        TestNode[] followers = [.. cluster.Nodes.Where(node => !node.Leads() && !node.Leads(SystemMachine.MachineName))];
-        (TestNode behind, TestNode wiped) = (followers[0], followers[1]);
-        behind.Kill();
-        wiped.Kill();
-        wiped.Wipe();
-        wiped.Start();
-        Done(cluster, cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name));
-        Done(cluster, wiped.Administer(AdministrationAction.TransferLeadership, wiped.Name));
-        Done(cluster, wiped.Administer(AdministrationAction.TransferLeadership, wiped.Name, group: SystemMachine.MachineName));
-        Add(cluster, "a", 1);
-
-        behind.Start();
-        cluster.AssertReplicasBecomeEqual();
-        Assert.True(wiped.Leads());
-        cluster.AssertAllCallsEnded();
     }
 
     [Fact]
@@ -264,28 +114,6 @@ public sealed class MembershipTests
         Done(cluster, order);
 
         static int VotersIn(TestNode node) => node.Group(SystemMachine.MachineName)!.CommittedConfiguration.Voters.Length;
-    }
-
-    [Fact]
-    public void A_readmission_that_outlives_a_change_of_leader_is_done_only_when_the_wiped_node_has_joined()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        TestNode leader = cluster.Nodes.Single(node => node.Leads(SystemMachine.MachineName));
-        TestNode wiped = cluster.Nodes.First(node => node != leader);
-        TestNode asked = cluster.Nodes.Single(node => node != leader && node != wiped);
-        RaftId before = wiped.Running!.Status.Identity!.RaftId;
-        wiped.Kill();
-        wiped.Wipe();
-        TestNode.Order order = asked.Administer(AdministrationAction.ReplaceMember, wiped.Name);
-        cluster.RunFor(200);
-        Done(cluster, asked.Administer(AdministrationAction.TransferLeadership, asked.Name, group: SystemMachine.MachineName));
-        cluster.RunFor(500);
-        Assert.Null(order.Outcome);
-
-        wiped.Start();
-        Done(cluster, order);
-        Assert.DoesNotContain(before, asked.Group(SystemMachine.MachineName)!.CommittedConfiguration.Members());
-        cluster.AssertReplicasBecomeEqual();
     }
 
     [Fact]
@@ -401,28 +229,5 @@ public sealed class MembershipTests
         cluster.RunFor(100);
         asked.Kill();
         Assert.All(orders, order => Assert.Equal((AdministrationStatus.NodeStopped, 1), (order.Outcome!.Status, order.Completions)));
-    }
-
-    private static void Add(TestCluster cluster, string key, long amount)
-    {
-        cluster.RunUntil(() => cluster.HasOneLeader);
-        TestCall call = cluster.Leader.Command(Tally.Add(key, amount));
-        cluster.RunUntil(() => call.IsComplete);
-        Assert.Equal(ReplyStatus.Ok, call.Status);
-    }
-
-    private static void Done(TestCluster cluster, TestNode.Order order)
-    {
-        cluster.RunUntil(() => order.Outcome is not null);
-        Assert.Equal(
-            (AdministrationStatus.Done, order.Outcome!.Message, 1), (order.Outcome.Status, order.Outcome.Message, order.Completions));
-    }
-
-    private static int VotersOf(TestCluster cluster, string group)
-    {
-        cluster.RunUntil(() => cluster.Nodes.Count(node => node.Running is not null && node.Leads(group)) == 1);
-        return cluster.Nodes
-            .Single(node => node.Running is not null && node.Leads(group))
-            .Group(group)!.CommittedConfiguration.Voters.Length;
     }
 }
