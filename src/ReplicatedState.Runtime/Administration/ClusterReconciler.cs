@@ -44,7 +44,7 @@ internal sealed class ClusterReconciler(
         if (cluster.ClusterId is null)
             return;
         bool proposed = false;
-        int greetings = handshake.Changes;
+        int greetings = handshake.Heard.Changes;
         if (!ReferenceEquals(cluster, _complete.Cluster) || greetings != _complete.Greetings)
         {
             proposed = CreateMissingGroups(system, cluster) | UpdateMembers(system, cluster);
@@ -78,7 +78,7 @@ internal sealed class ClusterReconciler(
     private bool UpdateMembers(GroupReplica system, SystemState cluster)
     {
         bool proposed = UpdateMember(system, cluster, handshake.Own());
-        foreach (Greeting heard in handshake.Heard)
+        foreach (Greeting heard in handshake.Heard.Latest)
             proposed |= UpdateMember(system, cluster, heard);
         return proposed;
     }

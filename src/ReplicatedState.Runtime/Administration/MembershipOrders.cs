@@ -16,7 +16,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// until the groups have followed the one before.
 /// </remarks>
 internal sealed class MembershipOrders(
-    NodeContext node, ClusterView view, GroupDirectory replicas, PeerRegistry peers, Handshake handshake, GroupReconciler groups)
+    NodeContext node, ClusterView view, GroupDirectory replicas, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups)
 {
     private const int RepeatAfterMs = 1000;
 
@@ -139,7 +139,7 @@ internal sealed class MembershipOrders(
     {
         if (member is null)
             return Unknown(name);
-        if (handshake.WipedNamed(name) is not { } greeting || greeting.Node == member.Id)
+        if (greetings.WipedNamed(name) is not { } greeting || greeting.Node == member.Id)
         {
             // It isn't enough that the order was begun on another node: without having seen the new directory, this node can't tell whether
             // the recorded id is the old or the new one.
@@ -170,7 +170,7 @@ internal sealed class MembershipOrders(
 
         // If the directory was wiped again before its id voted in any group, the groups can't complete the earlier change, so it isn't
         // waited for.
-        bool isAbandoned = handshake.IsWipedThere(name)
+        bool isAbandoned = greetings.IsWipedThere(name)
             && peers.Find(member.Id) is not { IsConnected: true }
             && !VotesAnywhere(cluster, member.Id);
         if (!isAbandoned && MustWait(open, cluster))
@@ -254,7 +254,7 @@ internal sealed class MembershipOrders(
 
     private Greeting? NewcomerNamed(SystemState cluster, string name)
     {
-        foreach (Greeting greeting in handshake.Heard)
+        foreach (Greeting greeting in greetings.Latest)
         {
             if (greeting.Name == name
                 && greeting.Cluster is null

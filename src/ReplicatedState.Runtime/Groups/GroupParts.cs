@@ -78,7 +78,7 @@ internal sealed class GroupParts
             versions,
             space,
             services.Memory,
-            new CommandLimit(node, services.Handshake),
+            new CommandLimit(node, services.Handshake.Heard),
             Payloads,
             waiters,
             Completions,

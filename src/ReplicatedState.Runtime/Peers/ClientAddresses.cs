@@ -16,11 +16,11 @@ internal sealed class ClientAddresses(Handshake handshake, ClusterView view)
 
     private Known Current()
     {
-        (SystemState cluster, int changes) = (view.State, handshake.Changes);
+        (SystemState cluster, int changes) = (view.State, handshake.Heard.Changes);
         if (_known is { } known && ReferenceEquals(known.Cluster, cluster) && known.Changes == changes)
             return known;
         var byName = new Dictionary<string, string>();
-        foreach (Greeting greeting in handshake.Heard.Append(handshake.Own()))
+        foreach (Greeting greeting in handshake.Heard.Latest.Append(handshake.Own()))
         {
             if (greeting.ClientAddress.Length > 0 && cluster.Members.ContainsKey(greeting.Node))
                 byName[greeting.Name] = greeting.ClientAddress;

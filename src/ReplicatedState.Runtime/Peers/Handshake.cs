@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Encodings;
 using ReplicatedState.Runtime.Node;
@@ -17,18 +18,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     /// <summary>How every release begins its refusal of a removed node.</summary>
     public const string Removed = "Removed:";
 
-    private const int OthersMax = 64;
-    private const int WipedFreshMs = 10_000;
-    private readonly Lock _gate = new();
-    private readonly SortedDictionary<RaftId, Greeting> _heard = [];
-    private readonly Dictionary<RaftId, PeerClaim> _claims = [];
-    private readonly Dictionary<(RaftId Node, string Address), string> _copies = [];
-    private readonly Dictionary<RaftId, string> _movedTo = [];
-    private readonly SortedDictionary<RaftId, NodePlace> _hearsay = [];
-    private readonly Dictionary<string, (Greeting Greeting, long AtMs)> _wiped = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<(RaftId Node, string Address), string> _copies = [];
     private volatile string[] _peerNames = [.. node.Options.Peers.Select(static peer => peer.Name).Order(StringComparer.Ordinal)];
-
-    private int _changes;
     private volatile string? _foreign;
 
     /// <summary>The message about a node of another cluster that has connected; null if none has.</summary>
@@ -37,83 +28,11 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     /// <summary>The log of refusals between this node and others.</summary>
     public RefusalLog Refusals { get; } = new(node.Log);
 
+    /// <summary>What this node keeps of the greetings of others.</summary>
+    public HeardGreetings Heard { get; } = new(node, view);
+
     /// <summary>The encodings with which the machines last ran here.</summary>
     public EncodingFile Encodings => encodings;
-
-    /// <summary>A counter that changes with every greeting that is remembered.</summary>
-    public int Changes => Volatile.Read(ref _changes);
-
-    /// <summary>The latest greeting of every node that was accepted, in the order of their ids.</summary>
-    public IReadOnlyList<Greeting> Heard
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _heard.Values];
-        }
-    }
-
-    /// <summary>The addresses that nodes named when they last connected, including new addresses that aren't accepted yet.</summary>
-    public Dictionary<RaftId, string> Addresses
-    {
-        get
-        {
-            lock (_gate)
-            {
-                var addresses = _heard.Values.ToDictionary(static heard => heard.Node, static heard => heard.PeerAddress);
-                foreach ((RaftId moved, string address) in _movedTo)
-                    addresses[moved] = address;
-                return addresses;
-            }
-        }
-    }
-
-    /// <summary>The addresses of further nodes, as members of a cluster have reported them.</summary>
-    public List<NodePlace> Hearsay
-    {
-        get
-        {
-            lock (_gate)
-                return [.. _hearsay.Values];
-        }
-    }
-
-    /// <summary>
-    /// Members that this node knows only from their own greetings. They have the cluster's identity, which only recorded nodes get, so this
-    /// node's records are behind. The leader may be among them, and then no other node can bring the records up to date.
-    /// </summary>
-    public List<Greeting> NotRecordedYet(SystemState cluster)
-    {
-        var members = new List<Greeting>();
-        if (node.Identity.ClusterGuid is not { } own)
-            return members;
-        lock (_gate)
-        {
-            foreach (Greeting heard in _heard.Values)
-            {
-                if (heard.Cluster == own && !cluster.Members.ContainsKey(heard.Node) && !cluster.Removed.Contains(heard.Node))
-                    members.Add(heard);
-            }
-        }
-
-        return members;
-    }
-
-    /// <summary>
-    /// The last node that connected under a member's name with another id, and was refused for it; null if there was none.
-    /// </summary>
-    public Greeting? WipedNamed(string name)
-    {
-        lock (_gate)
-            return _wiped.GetValueOrDefault(name).Greeting;
-    }
-
-    /// <summary>Whether that node connected a moment ago: it dials again and again as long as it runs.</summary>
-    public bool IsWipedThere(string name)
-    {
-        lock (_gate)
-            return _wiped.TryGetValue(name, out (Greeting, long AtMs) wiped) && node.Clock.MonotonicMs - wiped.AtMs < WipedFreshMs;
-    }
 
     /// <summary>The founders, configured or chosen from discovery, sorted. A cluster forms only if all name the same ones.</summary>
     public IReadOnlyList<string> PeerNames { get => _peerNames; set => _peerNames = [.. value]; }
@@ -137,19 +56,10 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             refusal)
         {
             MessageBytesMax = node.Options.Transport.MaxMessageSize,
-            Others = Places(),
+            Others = Heard.Places(),
             ClientAddress = node.Options.ClientAddress,
             Labels = Member.NoLabels.SetItems(node.Options.Labels),
         };
-    }
-
-    private List<NodePlace> Places()
-    {
-        lock (_gate)
-            return [.. _heard.Values
-                .Where(heard => heard.Cluster is not null || view.MemberOf(heard.Node) is not null)
-                .Take(OthersMax)
-                .Select(heard => new NodePlace(heard.Node, heard.Name, _movedTo.GetValueOrDefault(heard.Node, heard.PeerAddress)))];
     }
 
     /// <summary>The greeting's description of one of this node's machines.</summary>
@@ -195,44 +105,6 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
         return JudgeName(other) ?? JudgeAddress(other);
     }
 
-    /// <summary>Remembers the greeting of an accepted node.</summary>
-    public PeerClaim Remember(Greeting other)
-    {
-        PeerClaim? claim;
-        lock (_gate)
-        {
-            _heard[other.Node] = other;
-            _movedTo.Remove(other.Node);
-            _wiped.Remove(other.Name); // the refused node of that name is gone
-            foreach (NodePlace third in other.Others)
-            {
-                if (other.Cluster is not null && third.Node != node.Identity.RaftId)
-                    _hearsay[third.Node] = third;
-            }
-            if (!_claims.TryGetValue(other.Node, out claim) || claim.Address != other.PeerAddress)
-            {
-                claim?.IsOver = true;
-                _claims[other.Node] = claim = new PeerClaim(other.PeerAddress);
-            }
-        }
-
-        Interlocked.Increment(ref _changes);
-        return claim;
-    }
-
-    /// <summary>Records that a node has joined the cluster since its greeting, so that it is dialled even if the records lag.</summary>
-    public void HasJoined(RaftId other, Guid cluster)
-    {
-        lock (_gate)
-        {
-            if (_heard.GetValueOrDefault(other) is not { Cluster: null } before)
-                return;
-            _heard[other] = before with { Cluster = cluster };
-        }
-
-        Interlocked.Increment(ref _changes);
-    }
-
     /// <summary>
     /// A member that connects from a new address has moved, or is a copy of its data directory. As long as a node answers at the recorded
     /// address, that node is the member. Another node that was seen at the same time stays marked as a copy: it lacks what the member has
@@ -242,33 +114,25 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     {
         if (view.MemberOf(other.Node) is not { } recorded || recorded.PeerAddress == other.PeerAddress)
             return null;
-        lock (_gate)
-        {
-            if (_copies.TryGetValue((other.Node, other.PeerAddress), out string? known))
-                return known;
-        }
+        if (_copies.TryGetValue((other.Node, other.PeerAddress), out string? known))
+            return known;
 
         Peer? there = peers.At(recorded.Name, recorded.PeerAddress);
         if (there?.Greeting is { } member)
         {
             if (member.Node != other.Node || member.PeerAddress == other.PeerAddress)
                 return null;
-            string sentence =
+            return _copies[(other.Node, other.PeerAddress)] =
                 $"SecondNode: two nodes have the identity of '{recorded.Name}' ({other.Node}): one answers at {recorded.PeerAddress}, "
                 + $"where the member is, and one says that it is at {other.PeerAddress}. The data directory was copied. "
                 + "The first one goes on. Stop the other one, empty its data directory, and add it under a name of its own. "
                 + "If the first one is gone for good, readmit the emptied one: "
                 + $"POST /consensus/cluster/nodes/{Uri.EscapeDataString(other.Name)}/readmit on another node.";
-            lock (_gate)
-                _copies[(other.Node, other.PeerAddress)] = sentence;
-            return sentence;
         }
 
         if (there?.IsSilent(node.Clock.MonotonicMs) == true)
             return null;
-        lock (_gate)
-            _movedTo[other.Node] = other.PeerAddress;
-        Interlocked.Increment(ref _changes);
+        Heard.RememberMove(other);
         return $"Node '{recorded.Name}' comes from {other.PeerAddress}, and was at {recorded.PeerAddress}. "
             + "It is accepted when nothing has answered at the old address for a moment.";
     }
@@ -291,8 +155,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             && !view.State.Members.ContainsKey(other.Node)
             && other.Cluster is null)
         {
-            lock (_gate)
-                _wiped[other.Name] = (other, node.Clock.MonotonicMs);
+            Heard.RememberWiped(other);
             return $"WipedNode: node '{other.Name}' is known with the RaftId {namesake.Id}, and comes with {other.Node}: "
                 + "its data directory was wiped or replaced. It may have acknowledged what it no longer has. "
                 + "If storage.path or node_id isn't the node's own, correct it. Otherwise, "

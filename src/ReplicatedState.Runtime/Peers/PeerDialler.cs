@@ -54,7 +54,7 @@ internal sealed class PeerDialler(
         {
             handshake.Refusals.Forget(peer.Name);
             peer.IsUp(answer);
-            handshake.Remember(answer);
+            handshake.Heard.Remember(answer);
             supervisor.CheckNow();
         }
 

@@ -60,7 +60,7 @@ internal sealed class PeerFrameSink(
         {
             // The node may have become a member after its greeting.
             peers.Find(from)?.HasJoined(cluster);
-            handshake.HasJoined(from, cluster);
+            handshake.Heard.HasJoined(from, cluster);
             _knownAsMember = true;
         }
 
@@ -73,7 +73,7 @@ internal sealed class PeerFrameSink(
         // The node's greeting has changed since the stream was opened.
         Greeting greeting = Greeting.Read(FrameKind.Hello, frame);
         if (handshake.Judge(greeting, proof) is null)
-            handshake.Remember(greeting);
+            handshake.Heard.Remember(greeting);
     }
 
     /// <inheritdoc/>

@@ -36,7 +36,7 @@ internal sealed class PeerUpkeep(
         SystemState cluster = view.State;
         if (search.Look(cluster)
             || !ReferenceEquals(cluster, _seen)
-            || handshake.Changes != _seenChanges
+            || handshake.Heard.Changes != _seenChanges
             || _seenElsewhere.Count > 0
             || !AreAllConnected())
             Follow(cluster);
@@ -45,7 +45,7 @@ internal sealed class PeerUpkeep(
     private void Follow(SystemState cluster)
     {
         RememberAddresses(cluster);
-        List<Greeting> notRecorded = handshake.NotRecordedYet(cluster);
+        List<Greeting> notRecorded = handshake.Heard.NotRecordedYet(cluster);
         List<(string Name, string Address, RaftId Id)> elsewhere = Elsewhere(cluster);
         if (ReferenceEquals(cluster, _seen) && notRecorded.Count == _seenNotRecorded && elsewhere.SequenceEqual(_seenElsewhere))
             return;
@@ -116,7 +116,7 @@ internal sealed class PeerUpkeep(
     private List<(string Name, string Address, RaftId Id)> Elsewhere(SystemState cluster)
     {
         var elsewhere = new List<(string Name, string Address, RaftId Id)>();
-        List<NodePlace> hearsay = handshake.Hearsay;
+        List<NodePlace> hearsay = handshake.Heard.Hearsay;
         // The cluster that a newcomer is to join may contain none of its configured peers.
         if (cluster.Members.IsEmpty)
         {
@@ -159,10 +159,10 @@ internal sealed class PeerUpkeep(
     /// </summary>
     private void RememberAddresses(SystemState cluster)
     {
-        int changes = handshake.Changes;
+        int changes = handshake.Heard.Changes;
         if (changes == _seenChanges || cluster.Members.IsEmpty)
             return;
-        addresses.Learn(handshake.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)), mayWrite: !space.IsLow);
+        addresses.Learn(handshake.Heard.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)), mayWrite: !space.IsLow);
         _seenChanges = changes;
     }
 

@@ -44,7 +44,7 @@ internal sealed class StreamReceiver(
             refusal = node.IsStopped ? node.StopSentence : handshake.Judge(greeting, proof);
             if (refusal is null)
             {
-                claim = handshake.Remember(greeting);
+                claim = handshake.Heard.Remember(greeting);
                 if (lane == Lane.Control)
                 {
                     supervisor.CheckNow();

@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// The longest command that every member of a group accepts. Members differ while a change of <c>transport.max_message_size</c> is rolled
 /// out from node to node. Owned by the group's shard.
 /// </summary>
-internal sealed class CommandLimit(NodeContext node, Handshake handshake)
+internal sealed class CommandLimit(NodeContext node, HeardGreetings greetings)
 {
     private int _heard = -1;
     private Configuration? _members;
@@ -22,12 +22,12 @@ internal sealed class CommandLimit(NodeContext node, Handshake handshake)
     /// <summary>Computes the limit again if the members, or what they accept, may have changed.</summary>
     public void Update(Configuration members)
     {
-        int heard = handshake.Changes;
+        int heard = greetings.Changes;
         if (heard == _heard && ReferenceEquals(members, _members))
             return;
         (_heard, _members) = (heard, members);
         (BytesMax, _member) = (node.Options.CommandBytesMax, node.Options.Name);
-        foreach (Greeting member in handshake.Heard)
+        foreach (Greeting member in greetings.Latest)
         {
             if (member.MessageBytesMax > 0
                 && members.IsMember(member.Node)

@@ -65,7 +65,7 @@ internal sealed class EncodingAgreement(
         CoreStatus status = core.Status;
         Configuration members = status.Configuration;
         long nowMs = core.Clock.MonotonicMs;
-        (int, RaftId Leader, Configuration, ulong) by = (handshake.Changes, status.Leader, members, ConnectedVoters(members));
+        (int, RaftId Leader, Configuration, ulong) by = (handshake.Heard.Changes, status.Leader, members, ConnectedVoters(members));
         if (by.Leader != _judgedBy.Leader)
             _patienceMs = nowMs + (3L * node.Options.Raft.ElectionTimeoutMaxMs);
         if (by == _judgedBy && !(_awaitsOthers && nowMs >= _patienceMs))
@@ -73,7 +73,7 @@ internal sealed class EncodingAgreement(
         _judgedBy = by;
         int heard = 1;
         var others = new List<EncodingWitness>();
-        foreach (Greeting member in handshake.Heard)
+        foreach (Greeting member in handshake.Heard.Latest)
         {
             if (member.Node == node.Identity.RaftId || !members.IsVoter(member.Node))
                 continue;
