@@ -63,7 +63,9 @@ public sealed partial class NodeSimulation
         {
             station.Trouble.IsDivergenceDetected = true;
             Counts.Add(SimulatedFault.DivergedState);
-            FaultsSuspendedUntilUs = Math.Min(FaultsSuspendedUntilUs, Clock.NowUs + 300_000); // until the quarantine is on its disk
+            // Faults resume when the quarantine is on the disk. With two wrong replicas, the others have yet to report.
+            if (!station.Trouble.StaysInQuarantine)
+                FaultsSuspendedUntilUs = Math.Min(FaultsSuspendedUntilUs, Clock.NowUs + 300_000);
         }
 
         if (isQuarantined || !HasRecovered(station, [.. status.Groups.Where(g => g.Group != GroupId.System)]))
