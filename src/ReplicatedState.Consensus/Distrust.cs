@@ -1,7 +1,7 @@
 namespace ReplicatedState.Consensus;
 
 // A member can be reachable and still not be trusted, for one of two reasons:
-// - Its state machine has diverged. The executor detects that. The member still votes and stores entries, but never leads.
+// - Its state machine has diverged. The executor detects that, and forbids it to lead. The member still votes and stores entries.
 // - Its disk holds less than the member acknowledged: the disk was restored from a backup, or reported a sync that it hadn't done. Nothing
 //   that the member said about its disk counts any more. So it reports the loss, and sends nothing else.
 //

@@ -134,6 +134,7 @@ internal sealed class GroupParts
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
+        Handover = new LogHandover(node, Core, Trust, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch, CatchingUp);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
@@ -217,6 +218,8 @@ internal sealed class GroupParts
     public LogTime Time { get; }
 
     public Succession Succession { get; }
+
+    public LogHandover Handover { get; }
 
     public Yielding Yielding { get; }
 

@@ -80,6 +80,7 @@ internal sealed class GroupReplica
 
         _core.Step(message);
         Parts.Telemetry.OnStepped(message);
+        Parts.Handover.OnStepped(message);
         if (message.From == _core.Status.Leader)
             Parts.CatchingUp.Hear(message, _core.Clock.MonotonicMs);
     }
@@ -101,6 +102,7 @@ internal sealed class GroupReplica
         Parts.Capture.RequestIfDue(nowMs);
         Parts.Report.SendIfDue(nowMs);
         Parts.Yielding.Look(nowMs);
+        Parts.Handover.Look(nowMs);
         Parts.CommitWatch.Look(nowMs);
         Parts.Loans.LetIdleWorkerGo(nowMs);
         if (Leads)
@@ -298,6 +300,8 @@ internal sealed class GroupReplica
         _services.Node.Log.RoleChanged(
             Id, Description.Name, state.Role, state.Term, state.Leader.IsNone ? "none" : _services.View.NameOf(state.Leader));
         Parts.Encoding.Compare(); // must precede the first entry that this leader commits
+        if (leads)
+            Parts.Handover.OnElected();
         _services.Node.OnLeadershipChanged(Publish());
     }
 

@@ -80,7 +80,7 @@ public sealed class QuarantineTests : IDisposable
     }
 
     [Fact]
-    public void A_quarantined_node_votes_and_replicates_but_never_leads()
+    public void A_quarantined_node_votes_and_replicates_but_takes_no_leadership()
     {
         TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, Raft with { ReinstallQuarantined = false });
         DivergingTally.Divergence = 1;

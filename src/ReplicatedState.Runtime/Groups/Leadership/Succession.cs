@@ -84,9 +84,15 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
         isPassing = _graveLag.Lags(target);
         if (isPassing)
             return $"'{targetName}' can't take over: it hasn't applied its log, and would answer no calls. Try again when it has.";
-        core.TransferLeadership(target);
-        Note(isBegun: true, Reason);
+        TransferTo(target, Reason);
         return null;
+    }
+
+    /// <summary>Transfers leadership to a voter, whatever it has reported.</summary>
+    public void TransferTo(RaftId target, string reason)
+    {
+        core.TransferLeadership(target);
+        Note(isBegun: true, reason);
     }
 
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>

@@ -11,8 +11,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Whether this replica's own state is trusted, and what it does while it isn't.</summary>
 /// <remarks>
 /// While in doubt, the replica answers nothing. If the state was found wrong, the replica is in quarantine, also after a restart: it votes
-/// and stores, never leads, applies and answers nothing, and asks the leader for a snapshot. From that snapshot it applies again, but it
-/// still answers nothing until its hash was found right.
+/// and stores, applies and answers nothing, and asks the leader for a snapshot. From that snapshot it applies again, but it still answers
+/// nothing until its hash was found right. Until then it leads only for a <see cref="LogHandover"/>.
 /// </remarks>
 internal sealed class ReplicaTrust(
     NodeContext node,
@@ -38,6 +38,9 @@ internal sealed class ReplicaTrust(
 
     /// <summary>Whether the state is trusted.</summary>
     public ReplicaStanding Standing { get; private set; }
+
+    /// <summary>True from the verdict until a reinstalled state was found right.</summary>
+    public bool IsInQuarantine => _quarantine is not null;
 
     /// <summary>How often the replica went into quarantine since the node started.</summary>
     public long Quarantines { get; private set; }
