@@ -293,7 +293,7 @@ internal sealed class GroupReplica
         Parts.Telemetry.OnLeaderChanged();
         Parts.Reports.Clear();
         Parts.Succession.OnLeaderChanged(nowMs);
-        Parts.Comparison.Clear();
+        Parts.Comparison.OnLeaderChanged(state.Leader);
         Parts.Completions.Leader = leads ? RaftId.None : state.Leader;
         Parts.Reads.OnLeaderChanged(leads ? state.Term : 0);
         Parts.Proposals.OnLeaderChanged(leads, nowMs);

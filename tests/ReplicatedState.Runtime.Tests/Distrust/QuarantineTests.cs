@@ -145,8 +145,7 @@ public sealed class QuarantineTests : IDisposable
         TestNode other = cluster.Nodes.Single(node => node != diverging);
         DivergingTally.Divergence = 1;
         cluster.Leader.Command(Tally.Add("a", 1));
-        cluster.RunUntil(() =>
-            cluster.Nodes.All(node => node.Group()!.Quarantine?.Contains("no majority", StringComparison.Ordinal) == true));
+        cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
         DivergingTally.Divergence = 0;
         cluster.RunFor(3000);
         Assert.All(cluster.Nodes, node => Assert.False(node.Leads()));
@@ -161,6 +160,23 @@ public sealed class QuarantineTests : IDisposable
         cluster.RunUntil(() => other.Leads() && diverging.Group()!.Quarantine is null);
         Assert.Equal(2, Add(cluster, 1));
         cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
+    public void A_leader_that_found_no_majority_still_enters_quarantine_after_another_election()
+    {
+        TestCluster cluster = DivergingCluster.Start(2, out TestNode diverging);
+        TestNode leader = cluster.Leader;
+        DivergingTally.Divergence = 1;
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => NamesNoMajority(diverging));
+        cluster.Network.Cut(diverging.Address, leader.Address);
+        cluster.RunUntil(() => !leader.Leads());
+        Assert.False(NamesNoMajority(leader));
+
+        cluster.Network.Heal();
+
+        cluster.RunUntil(() => NamesNoMajority(leader));
     }
 
     [Fact]
@@ -249,8 +265,7 @@ public sealed class QuarantineTests : IDisposable
 
         DivergingTally.Divergence = 1;
         second.Command(Tally.Add("a", 1));
-        cluster.RunUntil(() =>
-            new[] { second, right }.All(node => node.Group()!.Quarantine?.Contains("no majority", StringComparison.Ordinal) == true));
+        cluster.RunUntil(() => NamesNoMajority(second) && NamesNoMajority(right));
     }
 
     [Theory]
@@ -313,6 +328,9 @@ public sealed class QuarantineTests : IDisposable
 
         return total;
     }
+
+    private static bool NamesNoMajority(TestNode node) =>
+        node.Group()!.Quarantine?.Contains("no majority", StringComparison.Ordinal) == true;
 
     private static PeerStatus PeerOf(TestCluster cluster, TestNode node) =>
         cluster.Leader.Group()!.Peers.Single(peer => peer.Name == node.Name);

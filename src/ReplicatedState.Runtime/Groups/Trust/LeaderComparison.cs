@@ -78,13 +78,15 @@ internal sealed class LeaderComparison
         _states.Forget(member, nowMs);
     }
 
-    /// <summary>Forgets everything, because the term or the leader has changed.</summary>
-    public void Clear()
+    /// <summary>Forgets what was compared, because the term or the leader has changed.</summary>
+    public void OnLeaderChanged(RaftId leader)
     {
         _applied.Clear();
         _states.Clear();
         _told.Clear();
-        _noMajority = default;
+        // Members in quarantine report no hashes, so this node couldn't reach the verdict again. Another leader judges anew.
+        if (!leader.IsNone && leader != _node.Identity.RaftId)
+            _noMajority = default;
     }
 
     /// <summary>Compares what has arrived, and acts on the differences.</summary>
@@ -227,7 +229,7 @@ internal sealed class LeaderComparison
             if (member == _node.Identity.RaftId || !members.IsVoter(member) || _reports.StandingOf(member) == ReplicaStanding.Quarantined)
                 continue;
             haveAllStopped = false;
-            Tell(member, _noMajority, nowMs);
+            Tell(member, _noMajority with { Term = _core.Status.HardState.Term }, nowMs);
         }
 
         if (haveAllStopped)
