@@ -16,6 +16,7 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
     private readonly HashSet<RaftId> _away = [];
     private SystemState _seen = SystemState.Empty;
     private string? _apart;
+    private bool _wasMember;
     private volatile bool _isRemoved;
 
     /// <summary>Whether this node has learned of its removal from the cluster. Any thread.</summary>
@@ -81,14 +82,17 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
     }
 
     /// <summary>
-    /// A configuration without this node isn't enough: a joining node reads those from before its addition. So the records must agree.
+    /// A configuration without this node isn't enough: a joining node reads those from before its addition. So an earlier one must have
+    /// had it, or the records must agree.
     /// </summary>
     private bool HasLeft(SystemState cluster)
     {
         RaftId own = node.Identity.RaftId;
-        return (cluster.Members.GetValueOrDefault(own)?.Standing == MemberStanding.Leaving || cluster.Removed.Contains(own))
-            && replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is { Voters.Length: > 0 } members
-            && !members.IsMember(own);
+        if (replicas.Find(GroupId.System)?.LastStatus.CommittedConfiguration is not { Voters.Length: > 0 } members)
+            return false;
+        _wasMember |= members.IsMember(own);
+        return !members.IsMember(own)
+            && (_wasMember || cluster.Members.GetValueOrDefault(own)?.Standing == MemberStanding.Leaving || cluster.Removed.Contains(own));
     }
 
     /// <summary>A node that was away during its removal, or has restarted since, learns of it only from refusals.</summary>

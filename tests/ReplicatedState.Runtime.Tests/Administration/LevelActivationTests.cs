@@ -129,6 +129,20 @@ public sealed class LevelActivationTests
     }
 
     [Fact]
+    public void A_node_of_an_earlier_release_learns_of_its_removal_although_it_applies_nothing()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode old = cluster.Nodes.First(static node => !node.Leads() && !node.Leads("system"));
+        Install(cluster, old, 1, settled: false);
+        cluster.RunUntil(() => old.Group("system")?.HaltReason is not null);
+        cluster.RunFor(1_000);
+
+        MembershipSteps.Done(cluster, cluster.Leader.Administer(AdministrationAction.RemoveMember, old.Name));
+
+        cluster.RunUntil(() => old.Log.Count($"Node '{old.Name}' was removed from the cluster. Stop it") == 1);
+    }
+
+    [Fact]
     public void A_joining_node_of_an_earlier_release_is_refused_until_it_is_upgraded()
     {
         TestCluster cluster = TestCluster.Formed(3);
