@@ -18,6 +18,7 @@ public interface IConsensusService
 
     /// <summary>
     /// Whether this node leads, as far as it knows. Another node may lead already; see <see cref="LeaderElectedBackgroundService"/>.
+    /// False while its replica is in quarantine.
     /// </summary>
     bool IsLeader { get; }
 

@@ -182,6 +182,7 @@ internal sealed class Administrator(
             {
                 AdministrationAction.TransferLeadership => _leadership.Advance(open, replica, nowMs),
                 AdministrationAction.CompareStates => _states.Advance(open, replica, status, nowMs),
+                _ when status.IsInQuarantine => null, // its records are out of date, so the order waits for the next leader
                 AdministrationAction.ActivateVersion => versions.Advance(open, replica, nowMs),
                 AdministrationAction.ActivateBehaviorLevel => _levels.Advance(open, replica, status, nowMs),
                 AdministrationAction.RetireMachine => _retirements.Advance(open, replica, status, nowMs),

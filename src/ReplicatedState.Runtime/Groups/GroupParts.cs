@@ -134,7 +134,7 @@ internal sealed class GroupParts
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, Core, Reports);
-        Handover = new LogHandover(node, Core, Trust, Succession);
+        Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch, CatchingUp);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);

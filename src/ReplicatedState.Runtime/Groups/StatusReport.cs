@@ -65,6 +65,7 @@ internal sealed class StatusReport(
             ClockAlarm = time.Alarm,
             StateComparison = comparison.Describe(status.Configuration),
             Quarantine = trust.Standing == ReplicaStanding.Trusted ? null : trust.Sentence,
+            IsInQuarantine = trust.IsInQuarantine,
             ApplyHandOvers = apply.HandOvers,
             CapturePauseUs = capture.PauseUs,
             BinaryVersion = versions.OfBinary,

@@ -62,6 +62,9 @@ public sealed record GroupStatus(
     /// </summary>
     public string? Quarantine { get; init; }
 
+    /// <summary>Whether the state was found wrong, and isn't only in doubt. Such a replica leads only until it has a successor.</summary>
+    internal bool IsInQuarantine { get; init; }
+
     /// <summary>The last comparison of whole states that was ordered; null before the first, and on nodes that don't lead.</summary>
     public StateComparison? StateComparison { get; init; }
 

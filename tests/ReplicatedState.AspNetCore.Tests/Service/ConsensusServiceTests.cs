@@ -1,12 +1,26 @@
 using System.Text.Json.Nodes;
+using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Tests.Administration;
+using ReplicatedState.Consensus;
 using ReplicatedState.Integration;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Tests.Service;
 
 /// <summary>The service that applications get, on a running cluster.</summary>
 public sealed class ConsensusServiceTests
 {
+    [Fact]
+    public async Task A_replica_in_quarantine_does_not_count_as_the_leader_so_that_it_starts_no_work_of_one()
+    {
+        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        NodeStatus status = cluster.Get<ReplicatedNode>("n1").Status;
+        GroupStatus elected = status.Groups[^1] with { Role = RaftRole.Leader };
+
+        Assert.True(ClusterReader.LeadershipOf(status, elected).IsLeader);
+        Assert.False(ClusterReader.LeadershipOf(status, elected with { IsInQuarantine = true }).IsLeader);
+    }
+
     [Fact]
     public async Task Commands_and_queries_in_JSON_work_on_every_node_and_are_counted_where_they_are_answered()
     {

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -28,7 +29,7 @@ public sealed class LogHandoverTests : IDisposable
     }
 
     [Fact]
-    public void A_quarantined_leader_refuses_calls_and_steps_down_if_the_candidate_is_gone()
+    public void A_quarantined_leader_has_calls_retried_and_steps_down_if_the_candidate_is_gone()
     {
         TestCluster cluster = LoseLeader(size: 3, preVote: true, out TestNode quarantined, out TestNode behind);
         cluster.RunUntil(() => quarantined.Leads(), withinMs: 3_000);
@@ -37,7 +38,8 @@ public sealed class LogHandoverTests : IDisposable
         TestCall[] calls = [quarantined.Command(Tally.Add("a", 1)), quarantined.Query(Tally.TotalOf("a"))];
         cluster.RunUntil(() => !quarantined.Leads() && calls.All(static call => call.IsComplete), withinMs: 500);
 
-        Assert.Equal([ReplyStatus.MachineHalted, ReplyStatus.NoLeader], calls.Select(static call => call.Status));
+        Assert.All(calls, static call => Assert.Equal(ReplyStatus.NoLeader, call.Status));
+        Assert.True(quarantined.Group()!.IsInQuarantine);
         behind.Start();
         cluster.RunUntil(() => behind.Leads());
         Assert.Equal(3, Add(cluster, behind));
@@ -53,6 +55,32 @@ public sealed class LogHandoverTests : IDisposable
 
         Assert.Equal(3, Add(cluster, cluster.Leader));
         Assert.Equal(campaigns, Campaigns(quarantined));
+    }
+
+    [Fact]
+    public void A_quarantined_replica_that_has_compacted_the_missing_entries_warns_and_does_not_campaign()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode quarantined);
+        TestNode leader = cluster.Leader;
+        TestNode behind = cluster.Nodes.Single(node => node != leader && node != quarantined);
+        behind.Kill();
+        while (quarantined.Group()!.FirstIndex < 100)
+            Add(cluster, leader);
+        var record = new QuarantineRecord(quarantined.Group()!.Group, quarantined.Group()!.Applied, "It is in quarantine.");
+        leader.Kill();
+        quarantined.Kill();
+        new DistrustFiles(quarantined.Disk, "/data/distrust").Keep(record);
+        int campaigns = Campaigns(quarantined);
+
+        quarantined.Start();
+        behind.Start();
+        cluster.RunFor(5_000);
+
+        Assert.Equal(1, quarantined.Log.Count("lacks entries which are compacted here"));
+        Assert.Equal(campaigns, Campaigns(quarantined));
+        leader.Start();
+        cluster.RunUntil(() => quarantined.Group()!.Quarantine is null);
+        cluster.AssertReplicasBecomeEqual();
     }
 
     /// <summary>Commits a command while one trusted follower is down. Then that follower starts, and the leader is lost.</summary>

@@ -68,7 +68,8 @@ internal sealed class Proposals(
 
         if (leads && machine.HaltReason is { } reason)
         {
-            Refuse(ReplyStatus.MachineHalted, reason);
+            // A client gives up on a halted machine, but the successor can take its call.
+            Refuse(core.Status.TransferTarget.IsNone ? ReplyStatus.MachineHalted : ReplyStatus.NoLeader, reason);
             return;
         }
 

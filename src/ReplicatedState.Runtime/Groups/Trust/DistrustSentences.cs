@@ -26,6 +26,10 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
         $"{Who} answers nothing for now: at entry {verdict.At.Index} its {(verdict.Hash == HashKind.Apply ? "apply hash" : "state")} "
         + $"differs from that of '{other}', and it isn't known yet what a majority of the voters has. Start the voters that are down.");
 
+    public string NoHandover() =>
+        $"{Who} is in quarantine, and refuses its vote to a candidate that lacks entries which are compacted here. It can't send its state "
+        + "in their place. If no leader comes, start the voters that are down.";
+
     private string Who => $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}'";
 
     private string WayOut => node.Options.Raft.ReinstallQuarantined

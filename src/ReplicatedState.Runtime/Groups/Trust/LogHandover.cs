@@ -9,9 +9,10 @@ namespace ReplicatedState.Runtime.Groups;
 /// although a majority is up. If no leader comes after a refusal, the replica campaigns. Once elected, it transfers leadership to the
 /// candidate that it refused. Only its log is used for that, never its state.
 /// </remarks>
-internal sealed class LogHandover(NodeContext node, RaftCore core, ReplicaTrust trust, Succession succession)
+internal sealed class LogHandover(NodeContext node, RaftCore core, ReplicaTrust trust, DistrustSentences sentences, Succession succession)
 {
     private RaftId _refused;
+    private bool _isWarned;
     private long _campaignAtMs;
 
     /// <summary>The core has handled a message.</summary>
@@ -24,8 +25,7 @@ internal sealed class LogHandover(NodeContext node, RaftCore core, ReplicaTrust 
         }
         else if (message.Kind is MessageKind.PreVote or MessageKind.Vote && Blocks(message))
         {
-            // Another voter may have a log that is long enough. It gets the time to campaign first.
-            (_refused, _campaignAtMs) = (message.From, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
+            OnRefused(message);
         }
     }
 
@@ -51,6 +51,20 @@ internal sealed class LogHandover(NodeContext node, RaftCore core, ReplicaTrust 
         && core.Role == RaftRole.Follower
         && core.Status.Configuration.IsVoter(request.From)
         && !core.Status.Last.IsNotAheadOf(request.Log);
+
+    private void OnRefused(in Message request)
+    {
+        if (request.Log.Index + 1 >= core.Status.FirstIndex)
+        {
+            // Another voter may have a log that is long enough. It gets the time to campaign first.
+            (_refused, _campaignAtMs) = (request.From, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
+        }
+        else if (!_isWarned)
+        {
+            _isWarned = true;
+            node.Log.Refused(sentences.NoHandover());
+        }
+    }
 
     private void End()
     {
