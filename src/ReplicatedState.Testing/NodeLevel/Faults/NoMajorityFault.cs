@@ -113,6 +113,10 @@ internal sealed class NoMajorityFault : NodeFault
                 when _second!.Slow.HasDiverged && Simulation.Stations.All(station => station == _first || NamesNoMajority(station)):
                 Enter(Phase.NoMajority);
                 break;
+            // The first replica lagged and got a snapshot. So a majority agrees after all, and must find the second one wrong.
+            case Phase.SecondDiverges when !_first!.Slow.HasDiverged && GroupOf(_second!) is { IsInQuarantine: true }:
+                Finish();
+                break;
             case Phase.SecondDiverges when !HasTime(_second!, "is wrong too, and not all replicas have reported that no majority agrees"):
                 Finish();
                 break;
