@@ -85,11 +85,14 @@ internal sealed class GroupParts
             Telemetry);
 
         var own = new OwnHashes(Machine);
+        var applied = new HashComparison(node.Identity.RaftId);
         var states = new HashComparison(node.Identity.RaftId);
         var sentences = new DistrustSentences(node, group, own, services.Distrust);
         Hasher = new StateHasher(node, group, Machine, Loans, Apply, own, states);
-        Trust = new ReplicaTrust(node, group, view, Core, Machine, own, sentences, Calls, services.Snapshots, mail);
-        Comparison = new LeaderComparison(node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, states);
+        Confirmation = new HashConfirmation(node, group, Core, applied, Reports, services.Sender, log.Snapshot.Index);
+        Trust = new ReplicaTrust(node, group, view, Core, Machine, own, Confirmation, sentences, Calls, services.Snapshots, mail);
+        Comparison = new LeaderComparison(
+            node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, applied, states);
         Incoming = new IncomingCalls(Core, Machine, Trust, Queries, Watches, Proposals, Completions);
         Encoding = new EncodingAgreement(
             node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.Supervisor);
@@ -105,8 +108,8 @@ internal sealed class GroupParts
             Loans,
             Apply,
             backlog,
-            Reports,
-            space,
+            new SnapshotSchedule(node, Core, log, Machine, backlog, Reports, space),
+            Confirmation,
             services.Memory,
             services.Captures,
             compaction,
@@ -202,6 +205,8 @@ internal sealed class GroupParts
     public SnapshotInstallation Installation { get; }
 
     public StateHasher Hasher { get; }
+
+    public HashConfirmation Confirmation { get; }
 
     public ReplicaTrust Trust { get; }
 

@@ -98,7 +98,9 @@ internal sealed class GroupReplica
         Parts.Succession.Look(_core.Status.Applied, nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
+        Parts.Confirmation.AnswerFollowers(nowMs);
         Parts.Time.Look(nowMs);
+        Parts.Capture.RecordIfConfirmed(nowMs);
         Parts.Capture.RequestIfDue(nowMs);
         Parts.Report.SendIfDue(nowMs);
         Parts.Yielding.Look(nowMs);
@@ -183,6 +185,8 @@ internal sealed class GroupReplica
                 break;
             case ApplyBatch:
                 Parts.Apply.OnBatchDone();
+                Parts.Trust.OnMachineBack();
+                Parts.Comparison.OnMachineBack(_core.Clock.MonotonicMs);
                 break;
             case StateCapture capture:
                 Parts.Capture.OnCaptured(capture);
@@ -278,7 +282,7 @@ internal sealed class GroupReplica
         foreach (SnapshotNeed need in effects.SnapshotNeeds)
         {
             // A state that may be wrong is sent to no member; the core will ask again.
-            if (Parts.Trust.Standing == ReplicaStanding.Trusted)
+            if (Parts.Trust.MaySend(Parts.Log.Snapshot.Index))
                 _services.Snapshots.Send(Mail, need.Follower, Parts.Log.Snapshot);
             else
                 _core.ReportSnapshot(need.Follower, ok: false);

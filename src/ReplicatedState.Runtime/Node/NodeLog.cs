@@ -36,6 +36,12 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(7, LogLevel.Debug, "Group {Group} ({GroupName}): log compacted up to {Base}, snapshot at {Index}")]
     public partial void LogCompacted(GroupId group, string groupName, ulong @base, ulong index);
 
+    [LoggerMessage(
+        35,
+        LogLevel.Information,
+        "Group {Group} ({GroupName}): the snapshot at {Index} replaces the log, although no majority has confirmed its hash")]
+    public partial void SnapshotUnconfirmed(GroupId group, string groupName, ulong index);
+
     [LoggerMessage(8, LogLevel.Critical, "The node stops: {Sentence}")]
     public partial void Failed(Exception? cause, string sentence);
 

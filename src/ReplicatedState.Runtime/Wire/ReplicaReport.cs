@@ -20,15 +20,16 @@ internal readonly record struct ReplicaReport(GroupId Group, ulong SnapshotIndex
 
     /// <summary>
     /// Quarantined: the lowest index of a snapshot that it needs; 0 if it needs none. Proving: the index from which on its hash has to be
-    /// found right. Doubted: the <see cref="HashKind"/> that is in doubt.
+    /// found right. Doubted: the <see cref="HashKind"/> that is in doubt. Trusted: the index of a snapshot that it wants confirmed, or 0;
+    /// earlier releases ignore that.
     /// </summary>
     public ulong Since { get; init; }
 
     /// <summary>The hash of its whole state at the last index where one was ordered; default if there was none.</summary>
     public HashCheckpoint State { get; init; }
 
-    /// <summary>Whether anything is wrong, so that the report has to be repeated.</summary>
-    public bool IsTrouble => Refusal.Length > 0 || Standing != ReplicaStanding.Trusted;
+    /// <summary>Whether the report has to be repeated: anything is wrong, or the member waits for an answer.</summary>
+    public bool IsRepeated => Refusal.Length > 0 || Standing != ReplicaStanding.Trusted || Since > 0;
 
     /// <inheritdoc/>
     public void Write(FrameBuffer frame)

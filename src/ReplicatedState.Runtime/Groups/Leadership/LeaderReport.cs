@@ -39,7 +39,7 @@ internal sealed class LeaderReport(
 
         ReplicaReport report = Write(nowMs);
         bool isNews = _last.Leader != leader || _last.Term != status.HardState.Term || _last.Report != report;
-        bool isDue = report.IsTrouble && nowMs - _last.AtMs >= node.Options.Raft.ElectionTimeoutMinMs;
+        bool isDue = report.IsRepeated && nowMs - _last.AtMs >= node.Options.Raft.ElectionTimeoutMinMs;
         if ((isNews || isDue) && sender.TrySend(leader, Lane.Control, FrameKind.Report, report))
             _last = (leader, status.HardState.Term, report, nowMs);
     }

@@ -5,8 +5,8 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>What the other members have reported to this leader about themselves, and which of them are up.</summary>
 /// <param name="freshMs">
-/// How long a refusal and a sign of life count. A member that takes no entries repeats its refusal, and a member that is up answers
-/// heartbeats.
+/// How long a refusal, a wish for a confirmation and a sign of life count. A member repeats the first two, and a member that is up
+/// answers heartbeats.
 /// </param>
 internal sealed class MemberReports(long freshMs)
 {
@@ -53,6 +53,17 @@ internal sealed class MemberReports(long freshMs)
 
     /// <summary>The standing of a member's state, as the member last reported it.</summary>
     public ReplicaStanding StandingOf(RaftId member) => Of(member).Standing;
+
+    /// <summary>Whether a member's hashes count: it isn't known to be wrong, and isn't waiting to be found right again.</summary>
+    public bool IsTrusted(RaftId member) => StandingOf(member) is ReplicaStanding.Trusted or ReplicaStanding.Doubted;
+
+    /// <summary>The index of a snapshot that a member has saved and wants confirmed; 0 if there is none.</summary>
+    public ulong AwaitedBy(RaftId member, long nowMs) =>
+        _reports.TryGetValue(member, out (ReplicaReport Report, long AtMs) heard)
+            && heard.Report.Standing == ReplicaStanding.Trusted
+            && nowMs - heard.AtMs < freshMs
+            ? heard.Report.Since
+            : 0;
 
     /// <summary>Why a member takes no entries; null if it takes them, as far as known.</summary>
     public string? RefusalOf(RaftId member, long nowMs) =>

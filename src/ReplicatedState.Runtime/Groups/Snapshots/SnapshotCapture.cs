@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Snapshots;
-using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Telemetry;
@@ -14,9 +12,15 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Takes snapshots of this replica's own state, to keep the log short: when one is due, or when it is ordered.</summary>
 /// <remarks>
+/// <para>
 /// The state is read back from its snapshot before the log is compacted, because an unreadable snapshot without the log would lose the
 /// state. If that fails, the log and the older snapshot stay and the machine continues. The next attempt comes later: a command may have
 /// repaired the state by then.
+/// </para>
+/// <para>
+/// A saved snapshot replaces the older one only when a majority has confirmed its apply hash. A follower that installs a snapshot takes
+/// over the hash too, so a wrong state would gain a majority that no comparison detects.
+/// </para>
 /// </remarks>
 internal sealed class SnapshotCapture(
     NodeContext node,
@@ -28,8 +32,8 @@ internal sealed class SnapshotCapture(
     MachineLoans loans,
     ApplyLoop apply,
     SnapshotBacklog backlog,
-    MemberReports reports,
-    DiskSpace space,
+    SnapshotSchedule schedule,
+    HashConfirmation confirmation,
     MemoryBudget memory,
     CaptureTurn turn,
     LogCompaction compaction,
@@ -50,6 +54,9 @@ internal sealed class SnapshotCapture(
     private bool _isWanted;
     private bool _isOrdered;
     private bool _isUnderWay;
+    private bool _hasTurn;
+    private (SnapshotMeta Meta, long SinceUs)? _saved;
+    private long _providedByMs = long.MaxValue;
     private long _capturedBytes;
     private long _beganUs;
     private int _failures;
@@ -69,12 +76,9 @@ internal sealed class SnapshotCapture(
     /// <summary>Requests a snapshot if one is due. See <see cref="SnapshotTiming"/>.</summary>
     public void RequestIfDue(long nowMs)
     {
-        if (!_isUnderWay && machine.HaltReason is null)
+        if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null)
             compaction.RepeatIfDue(nowMs);
-        if (!node.Options.Advanced.AutoSnapshot)
-            return;
-        ulong since = machine.Applied - Math.Min(machine.Applied, log.Snapshot.Index);
-        if (since > 0 && HasRoom && (IsDue(since, nowMs) || WouldMakeRoom))
+        if (schedule.IsDue(nowMs))
             TryRequest();
     }
 
@@ -82,10 +86,14 @@ internal sealed class SnapshotCapture(
     /// Requests a snapshot. It is taken as soon as the machine is free and no other group of the node takes one. False if one is under way,
     /// or there is nothing to capture.
     /// </summary>
-    /// <param name="isOrdered">Whether an operator requested it: then it is taken even if the last one has just failed.</param>
+    /// <param name="isOrdered">
+    /// Whether an operator requested it: then it is taken even if the last one has just failed, and waits for no confirmation.
+    /// </param>
     public bool TryRequest(bool isOrdered = false)
     {
-        if (_isUnderWay || _isWanted || !IsPossible || (!isOrdered && core.Clock.MonotonicMs < _retryAtMs))
+        if (isOrdered && _saved is not null)
+            Record(); // the ordered one follows, if anything was applied since
+        else if (_isUnderWay || _isWanted || !IsPossible || (!isOrdered && core.Clock.MonotonicMs < _retryAtMs))
             return false;
         _isWanted = true;
         _isOrdered = isOrdered;
@@ -97,13 +105,13 @@ internal sealed class SnapshotCapture(
     /// </summary>
     public bool TryBegin()
     {
-        if (!_isWanted)
+        if (!_isWanted || _isUnderWay)
             return false;
         _isWanted = IsPossible;
         if (!_isWanted || machine.Machine is not { } current || !turn.TryTake())
             return false;
         _isWanted = false;
-        _isUnderWay = true;
+        _isUnderWay = _hasTurn = true;
         _beganUs = node.Clock.MonotonicUs;
         (ulong configIndex, Configuration configuration) = core.ConfigurationAt(current.AppliedIndex);
         var meta = new SnapshotMeta(current.AppliedIndex, current.AppliedTerm, configuration, configIndex, current.LogTimeMs);
@@ -159,15 +167,29 @@ internal sealed class SnapshotCapture(
         node.Log.SnapshotFlawed(Trouble.Sentence);
     }
 
-    /// <summary>The file of the captured state is durable. Its metadata is written next.</summary>
+    /// <summary>The file of the captured state is durable. Other groups can take theirs while it waits for its confirmation.</summary>
     public void OnSaved(StoredSnapshot saved)
     {
-        ReleaseCaptured();
-        // A newer one may have come from the leader meanwhile, or the state isn't trusted any more.
-        if (saved.Header.Meta.Index <= log.Snapshot.Index || machine.HaltReason is not null)
-            End();
-        else
-            storage.RecordSnapshot(saved.Header.Meta);
+        Release();
+        _saved = (saved.Header.Meta, node.Clock.MonotonicUs);
+        confirmation.Awaited = saved.Header.Meta.Index;
+        RecordIfConfirmed(core.Clock.MonotonicMs);
+    }
+
+    /// <summary>Writes the metadata of the saved snapshot once it is confirmed, or can't wait any longer.</summary>
+    public void RecordIfConfirmed(long nowMs)
+    {
+        if (_saved is not { Meta.Index: var index })
+            return;
+        if (_isOrdered || IsVoid(index) || confirmation.IsConfirmed(index))
+        {
+            Record();
+        }
+        else if (nowMs >= _providedByMs || schedule.IsOverdue(index, nowMs))
+        {
+            node.Log.SnapshotUnconfirmed(group.Id, group.Name, index);
+            Record();
+        }
     }
 
     /// <summary>The snapshot's metadata is durable. Compacts the log that it covers.</summary>
@@ -188,33 +210,50 @@ internal sealed class SnapshotCapture(
     /// <summary>The snapshots that were taken here since the node started.</summary>
     public long Taken { get; private set; }
 
-    /// <summary>Ends a capture, so that other groups can take theirs.</summary>
+    /// <summary>Ends a capture, so that the next one can begin.</summary>
     public void End()
     {
-        ReleaseCaptured();
-        if (!_isUnderWay)
-            return;
+        Release();
         _isUnderWay = false;
-        turn.Release();
     }
 
     /// <summary>
     /// Sends this leader's state to a member in quarantine: the newest snapshot if it reaches far enough, otherwise one that is taken for
-    /// it.
+    /// it. That one waits only briefly for its confirmation, because the other voters may be down or in quarantine themselves.
     /// </summary>
     public void Provide(RaftId member, ulong atLeast)
     {
         if (log.Snapshot.Index >= atLeast)
             files.Send(mail, member, log.Snapshot);
+        else if (_saved is not null)
+            _providedByMs = Math.Min(_providedByMs, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
         else if (machine.Applied >= atLeast)
             TryRequest();
     }
 
-    /// <summary>The memory of the captured state was freed, because the state is on the disk or was given up.</summary>
-    private void ReleaseCaptured()
+    /// <summary>Whether a newer snapshot has come from the leader meanwhile, or the state isn't trusted any more.</summary>
+    private bool IsVoid(ulong savedIndex) => savedIndex <= log.Snapshot.Index || machine.HaltReason is not null;
+
+    /// <summary>Ends the wait of the saved snapshot. Its metadata is written, unless it is void.</summary>
+    private void Record()
+    {
+        (SnapshotMeta meta, long sinceUs) = _saved!.Value;
+        (_saved, _providedByMs, confirmation.Awaited) = (null, long.MaxValue, 0);
+        _beganUs += node.Clock.MonotonicUs - sinceUs; // the metric shows the work, without the wait
+        if (IsVoid(meta.Index))
+            End();
+        else
+            storage.RecordSnapshot(meta);
+    }
+
+    /// <summary>Gives back the memory and the turn of the capture, because the state is on the disk or was given up.</summary>
+    private void Release()
     {
         memory.AddCaptured(-_capturedBytes);
         _capturedBytes = 0;
+        if (_hasTurn)
+            turn.Release();
+        _hasTurn = false;
     }
 
     private void ClearTrouble()
@@ -226,46 +265,4 @@ internal sealed class SnapshotCapture(
         _failures = 0;
         _retryAtMs = 0;
     }
-
-    private bool IsDue(ulong since, long nowMs)
-    {
-        double pressure = SnapshotTiming.Pressure(
-            node.Options.Raft, since, backlog.Bytes, backlog.SnapshotBytes, nowMs - backlog.SnapshotAtMs);
-        if (pressure < 1)
-            return false;
-        if (pressure >= SnapshotTiming.LeaderPatience)
-            return true;
-        ImmutableArray<RaftId> members = core.Status.Configuration.Members();
-        if (pressure < SnapshotTiming.DueAt(Math.Max(0, members.IndexOf(node.Identity.RaftId)), members.Length))
-            return false;
-        return core.Role != RaftRole.Leader || HaveFollowersCaptured(members, nowMs);
-    }
-
-    /// <summary>
-    /// Whether every member that follows closely has a newer snapshot than this leader. A member that is down, or is being sent a snapshot,
-    /// isn't waited for.
-    /// </summary>
-    private bool HaveFollowersCaptured(ImmutableArray<RaftId> members, long nowMs)
-    {
-        foreach (RaftId member in members)
-        {
-            if (member != node.Identity.RaftId
-                && reports.IsAround(member, nowMs)
-                && core.ProgressOf(member) is { State: ProgressState.Replicate }
-                && reports.SnapshotIndexOf(member) <= log.Snapshot.Index)
-                return false;
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Whether a snapshot would free disk space: little is left, and the log since the last snapshot is larger than the state.
-    /// </summary>
-    private bool WouldMakeRoom => space.IsLow && backlog.Bytes > backlog.SnapshotBytes;
-
-    /// <summary>
-    /// Whether the disk has space for the next snapshot beside the last one. Without it, no snapshot is taken and the log isn't compacted.
-    /// </summary>
-    private bool HasRoom => space.LowBytes == 0 || backlog.SnapshotBytes < space.FreeBytes / 2;
 }

@@ -16,6 +16,12 @@ internal static class SnapshotTiming
     /// <summary>The leader waits for its followers' snapshots until the pressure reaches this value.</summary>
     public const double LeaderPatience = 2;
 
+    /// <summary>
+    /// A saved snapshot waits for its confirmation until the pressure of the log behind it reaches this value. The log before it can be as
+    /// long.
+    /// </summary>
+    public const double ConfirmationPatience = 2;
+
     private const double StaggerSpan = 0.5;
 
     /// <summary>How near the log is to its next snapshot: 1 if a limit is reached.</summary>

@@ -33,6 +33,7 @@ internal sealed class LeaderComparison
     private readonly Dictionary<RaftId, (Verdict Verdict, long AtMs)> _told = [];
     private Verdict _noMajority;
     private long _stateOrderedAtMs;
+    private bool _isLookMissed;
 
     public LeaderComparison(
         NodeContext node,
@@ -43,7 +44,10 @@ internal sealed class LeaderComparison
         OwnHashes own,
         ReplicaTrust trust,
         DistrustSentences sentences,
-        MemberReports reports, PeerSender sender, HashComparison states)
+        MemberReports reports,
+        PeerSender sender,
+        HashComparison applied,
+        HashComparison states)
     {
         _node = node;
         _group = group;
@@ -55,11 +59,11 @@ internal sealed class LeaderComparison
         _sentences = sentences;
         _reports = reports;
         _sender = sender;
-        _applied = new HashComparison(node.Identity.RaftId);
+        _applied = applied;
         _states = states;
         _ownApplyHash = own.ApplyAt;
         _ownStateHash = own.StateAt;
-        _isTrusted = IsTrusted;
+        _isTrusted = reports.IsTrusted;
     }
 
     private bool Leads => _core.Role == RaftRole.Leader;
@@ -92,6 +96,7 @@ internal sealed class LeaderComparison
     /// <summary>Compares what has arrived, and acts on the differences.</summary>
     public void Look(long nowMs)
     {
+        _isLookMissed = _machine.IsLent;
         if (!Leads || _trust.Standing is ReplicaStanding.Quarantined or ReplicaStanding.Proving || _machine.Machine is not { } machine)
             return;
         Configuration members = _core.Status.Configuration;
@@ -101,6 +106,13 @@ internal sealed class LeaderComparison
             && TryConclude(HashKind.State, members, nowMs)
             && TryEndWithoutMajority(members, nowMs))
             ClearSuspicion(members, nowMs);
+    }
+
+    /// <summary>Makes up for a comparison that found the machine lent. A busy one is lent at every tick.</summary>
+    public void OnMachineBack(long nowMs)
+    {
+        if (_isLookMissed)
+            Look(nowMs);
     }
 
     /// <summary>Proposes that every replica hashes its state at the same index. Returns null, or why that isn't possible.</summary>
@@ -127,7 +139,7 @@ internal sealed class LeaderComparison
         foreach (RaftId member in members.Members())
         {
             bool isEqual = member == _node.Identity.RaftId || _states.EqualAt(member).Index == _own.State.Index;
-            (isEqual ? equal : _states.Differs(member) || !IsTrusted(member) ? differing : silent).Add(_view.NameOf(member));
+            (isEqual ? equal : _states.Differs(member) || !_isTrusted(member) ? differing : silent).Add(_view.NameOf(member));
         }
 
         return new StateComparison(_own.State.Index, _own.State.Hash, equal, differing, silent);
@@ -136,12 +148,10 @@ internal sealed class LeaderComparison
     /// <summary>Whether a member has this leader's apply hash at an index or later; null if that isn't known.</summary>
     public bool? Agrees(RaftId member, ulong index)
     {
-        if (_applied.Differs(member) || !IsTrusted(member))
+        if (_applied.Differs(member) || !_isTrusted(member))
             return false;
         return _applied.EqualAt(member).Index >= index ? true : null;
     }
-
-    private bool IsTrusted(RaftId member) => _reports.StandingOf(member) is ReplicaStanding.Trusted or ReplicaStanding.Doubted;
 
     private HashComparison ComparisonOf(HashKind hash) => hash == HashKind.Apply ? _applied : _states;
 
@@ -163,7 +173,7 @@ internal sealed class LeaderComparison
         {
             HashCheckpoint state = _reports.Of(member).State;
             // A hash of a state that is being replaced doesn't count.
-            if (IsTrusted(member) && state.Index == index && _states.EqualAt(member).Index == 0 && !_states.Differs(member))
+            if (_isTrusted(member) && state.Index == index && _states.EqualAt(member).Index == 0 && !_states.Differs(member))
                 _states.Take(member, state, nowMs);
         }
 

@@ -21,9 +21,11 @@ internal sealed class ReplicaTrust(
     RaftCore core,
     GroupMachineSlot machine,
     OwnHashes own,
+    HashConfirmation confirmation,
     DistrustSentences sentences,
     PendingCalls calls,
-    SnapshotWorker files, GroupMail mail)
+    SnapshotWorker files,
+    GroupMail mail)
 {
     /// <summary>The pause between reinstalls doubles each time the state diverges again, up to this limit.</summary>
     private const long ReinstallPauseMsMax = 10 * 60 * 1000;
@@ -35,6 +37,7 @@ internal sealed class ReplicaTrust(
     private ulong _proveAt;
     private int _reinstalls;
     private bool _claimsSpaced;
+    private (RaftId From, Verdict Verdict)? _unchecked;
 
     /// <summary>Whether the state is trusted.</summary>
     public ReplicaStanding Standing { get; private set; }
@@ -56,6 +59,7 @@ internal sealed class ReplicaTrust(
     {
         ReplicaStanding.Proving => _proveAt,
         ReplicaStanding.Doubted => (ulong)DoubtOf,
+        ReplicaStanding.Trusted => confirmation.Awaited,
         _ => 0,
     };
 
@@ -86,6 +90,9 @@ internal sealed class ReplicaTrust(
             return;
         switch (verdict.Kind)
         {
+            case VerdictKind.Equal when machine.IsLent:
+                _unchecked = (from, verdict);
+                break;
             case VerdictKind.Equal:
                 OnFoundEqual(verdict);
                 break;
@@ -99,6 +106,15 @@ internal sealed class ReplicaTrust(
                 Quarantine(verdict.At.Index, sentences.NoMajority(verdict));
                 break;
         }
+    }
+
+    /// <summary>Handles a verdict that needed the machine's hashes while it was lent. A busy machine nearly always is.</summary>
+    public void OnMachineBack()
+    {
+        if (_unchecked is not var (from, verdict))
+            return;
+        _unchecked = null;
+        OnVerdict(from, verdict);
     }
 
     /// <summary>Resumes a quarantine that began before the restart.</summary>
@@ -166,6 +182,7 @@ internal sealed class ReplicaTrust(
     {
         _replacedAt = index;
         own.State = default;
+        confirmation.OnStateReplaced(index);
         // Clients may have seen everything that the old state had applied. The new state has to reach that index before it answers, because
         // sessions and staleness bounds rely on it.
         _proveAt = Math.Max(index, core.Status.Applied);
@@ -175,6 +192,17 @@ internal sealed class ReplicaTrust(
         node.Log.Reinstalled(group.Id, group.Name, index);
         SetStanding(ReplicaStanding.Proving, _quarantine.Sentence);
     }
+
+    /// <summary>
+    /// Whether this leader may send its snapshot. In doubt it sends one from before the difference, because the member that needs it may be
+    /// the voter that decides.
+    /// </summary>
+    public bool MaySend(ulong snapshotIndex) =>
+        Standing == ReplicaStanding.Trusted
+        || (Standing == ReplicaStanding.Doubted
+            && DoubtOf == HashKind.Apply
+            && snapshotIndex < DoubtAt
+            && confirmation.IsConfirmed(snapshotIndex));
 
     /// <summary>The lowest index of a snapshot that ends the quarantine; 0 if none is wanted.</summary>
     public ulong WantedSnapshot(ulong newestSnapshot) =>
@@ -208,6 +236,10 @@ internal sealed class ReplicaTrust(
         {
             _isReleasing = true;
             files.Release(mail, _quarantine!);
+        }
+        else if (Standing == ReplicaStanding.Trusted && verdict.Hash == HashKind.Apply)
+        {
+            confirmation.OnFoundEqual(at.Index);
         }
     }
 
