@@ -12,13 +12,21 @@ public sealed class UpgradeTests
     [Fact]
     public async Task An_upgrade_with_a_migration_survives_all_faults()
     {
-        IReadOnlyList<ClusterRun> runs = await Wallets(Faults.All).RunAsync([1002, 1009, 1017, 1023, 1033]);
+        Predicate<ClusterRun>[] cases =
+        [
+            run => run.Faults[SimulatedFault.BinaryUpgraded] > 0 && run.Faults[SimulatedFault.VersionActivated] == 0,
+            run => run.Faults[SimulatedFault.VersionActivated] > 0,
+            run => run.Faults[SimulatedFault.BinaryRolledBack] > 0,
+            run => run.Faults[SimulatedFault.OldBinaryHalted] > 0,
+        ];
+
+        // Any change of the runtime shifts what a seed does, so seeds are run until each case has occurred.
+        var runs = new List<ClusterRun>();
+        for (ulong first = 1000; first < 1100 && !cases.All(runs.Exists); first += 5)
+            runs.AddRange(await Wallets(Faults.All).RunAsync(SimulatedCluster.Seeds(first, count: 5)));
 
         Assert.All(runs, run => Assert.True(run.Answered > 10, $"seed {run.Seed} answered {run.Answered} of {run.Calls} calls"));
-        Assert.Contains(runs, run => run.Faults[SimulatedFault.BinaryUpgraded] > 0 && run.Faults[SimulatedFault.VersionActivated] == 0);
-        Assert.Contains(runs, run => run.Faults[SimulatedFault.VersionActivated] > 0);
-        Assert.Contains(runs, run => run.Faults[SimulatedFault.BinaryRolledBack] > 0);
-        Assert.Contains(runs, run => run.Faults[SimulatedFault.OldBinaryHalted] > 0);
+        Assert.All(cases, occurred => Assert.Contains(runs, occurred));
     }
 
     // begin page
