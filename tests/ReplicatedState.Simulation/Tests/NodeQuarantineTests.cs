@@ -17,6 +17,16 @@ public sealed class NodeQuarantineTests
         OccursWithoutViolation(FaultKind.Divergence, SimulatedFault.DivergedState);
 
     [Fact]
+    public void A_replica_that_diverges_amid_other_faults_has_the_right_state_in_the_end() =>
+        DivergesWithoutViolation(seeds: 8, options => options with
+        {
+            SnapshotThreshold = 30,
+            TrailingLogs = 0,
+            FaultyUs = 15_000_000,
+            Faults = Others.With(FaultKind.Divergence, 6_000_000, detail: 1),
+        });
+
+    [Fact]
     public void A_node_on_a_restored_backup_is_stopped_and_never_starts_on_that_disk_again() =>
         OccursWithoutViolation(FaultKind.RestoredBackup, SimulatedFault.RestoredBackup);
 

@@ -3,13 +3,13 @@ namespace ReplicatedState.Testing.NodeLevel;
 /// <summary>
 /// One replica executes one command wrongly, as a nondeterministic machine would. While there are no other faults, the cluster must soon
 /// detect which replica is wrong, and put its machine in quarantine. After that all other faults may occur again, and in the end the
-/// machine must have the right state.
+/// machine must have the right state. Half of the runs keep their other faults going instead, and then only the end is checked.
 /// </summary>
 internal sealed class DivergenceFault : NodeFault
 {
     private const byte MustBeDetected = 1;
     private const int RetryUs = 400_000;
-    private bool _hasBegun;
+    private SimulatedStation? _station;
 
     public override FaultKind Kind => FaultKind.Divergence;
 
@@ -19,7 +19,10 @@ internal sealed class DivergenceFault : NodeFault
 
     private int BoundUs => 4_000_000 + (4_000 * Simulation.Options.ElectionMsMax);
 
-    public override FaultSetting Draw(SeededRandom random) => new(random.OneOf(0, 0, random.Between(4_000_000, 18_000_000)));
+    private bool IsAmidFaults => Setting.Detail == 1;
+
+    public override FaultSetting Draw(SeededRandom random) =>
+        new(random.OneOf(0, 0, random.Between(4_000_000, 18_000_000)), random.Between(0, 1));
 
     public override void Begin()
     {
@@ -39,21 +42,26 @@ internal sealed class DivergenceFault : NodeFault
             station.Slow.WrongCommands = 0;
     }
 
+    public override bool IsSettled() => _station is not { Slow.HasDiverged: true };
+
+    public override string Describe() => IsSettled() ? "" : $"n{_station!.Number + 1} has a wrong state";
+
     protected override void Inject()
     {
-        if (_hasBegun)
+        if (_station is not null)
             return;
-        if (!Simulation.IsHealthy)
+        if (!IsAmidFaults && !Simulation.IsHealthy)
         {
             PlanStep(RetryUs, step: 0);
             return;
         }
 
-        _hasBegun = true;
-        SimulatedStation station = Simulation.AnyStation(Random);
+        SimulatedStation station = _station = Simulation.AnyStation(Random);
         station.Slow.WrongCommands = 1;
-        Simulation.SuspendFaults(BoundUs);
         Simulation.Log?.Note(station.Number, "will execute a command wrongly");
+        if (IsAmidFaults)
+            return;
+        Simulation.SuspendFaults(BoundUs);
         PlanStep(BoundUs, MustBeDetected, station.Number);
     }
 

@@ -71,7 +71,8 @@ public enum FaultKind
     RestoredBackup,
 
     /// <summary>
-    /// One replica of the simulation's own machine executes one command wrongly. The value is the time, in microseconds from the start.
+    /// One replica of the simulation's own machine executes one command wrongly. The value is the time, in microseconds from the start. The
+    /// detail is 1 if other faults go on meanwhile, and 0 if they pause until the replica is found.
     /// </summary>
     Divergence,
 
