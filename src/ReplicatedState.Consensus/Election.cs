@@ -89,7 +89,9 @@ public sealed partial class RaftCore
             // The better voter that this node waits for may be this candidate, which can't win. Its campaigns would restart this node's
             // timer again and again.
             _betterVoters = 0;
-        bool granted = mayVote && isUpToDate && _abstainTicksLeft == 0;
+        // Another message may have raised the term, so that this request wasn't ignored on arrival.
+        bool isPromised = !m.LeadershipTransfer && IsPromisedElsewhere(m.From);
+        bool granted = mayVote && isUpToDate && !isPromised && _abstainTicksLeft == 0;
         MessageKind answer = isPreVote ? MessageKind.PreVoteResponse : MessageKind.VoteResponse;
         if (!granted)
         {

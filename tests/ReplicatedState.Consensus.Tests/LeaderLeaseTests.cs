@@ -187,6 +187,25 @@ public sealed class LeaderLeaseTests(ITestOutputHelper output) : TrapTests(outpu
         Assert.Contains(voter.Outbox, m => m is { Kind: MessageKind.VoteResponse, Reject: false });
     }
 
+    [Theory]
+    [InlineData(MessageKind.PreVoteResponse)]
+    [InlineData(MessageKind.VoteResponse)]
+    [InlineData(MessageKind.AppendResponse)]
+    public void A_voter_keeps_its_lease_promise_after_another_message_has_raised_its_term(MessageKind kind)
+    {
+        TestCluster cluster = Led();
+        TestNode voter = cluster[3];
+        voter.Step(new Message { Kind = kind, From = new RaftId(2), To = new RaftId(3), Term = 5, Reject = true });
+        Assert.Equal(5UL, voter.Status.HardState.Term);
+
+        voter.Step(VoteRequest(from: 2, to: 3, term: 5));
+        Assert.True(voter.Status.HardState.Vote.IsNone);
+
+        voter.AdvanceClock(101);
+        voter.Step(VoteRequest(from: 2, to: 3, term: 5));
+        Assert.Equal(new RaftId(2), voter.Status.HardState.Vote);
+    }
+
     [Fact]
     public void A_node_does_not_campaign_before_its_own_lease_promise_has_expired()
     {

@@ -85,17 +85,11 @@ public sealed partial class CoreCluster
             return;
         RaftCore core = Enter(node);
         _availability.BeforeDelivery(node, message);
+        CoreStatus before = core.Status;
+        core.Step(message);
         if (message.Kind == MessageKind.PreVote)
-        {
-            CoreStatus before = core.Status;
-            core.Step(message);
             CoreInvariants.PreVoteLeavesNoTrace(node, before);
-        }
-        else
-        {
-            core.Step(message);
-        }
-
+        _leaseInvariants.AfterDelivery(node, message, before.HardState);
         Settle(node);
         _availability.AfterDelivery(node, message);
     }

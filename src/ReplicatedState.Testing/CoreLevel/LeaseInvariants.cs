@@ -1,3 +1,5 @@
+using ReplicatedState.Consensus;
+
 namespace ReplicatedState.Testing.CoreLevel;
 
 /// <summary>
@@ -5,7 +7,30 @@ namespace ReplicatedState.Testing.CoreLevel;
 /// </summary>
 internal sealed class LeaseInvariants(CommitLedger ledger, CoreNode[] nodes, VirtualClock clock)
 {
+    private readonly (int Incarnation, RaftId Leader, long UntilMs)[] _promises = new (int, RaftId, long)[nodes.Length];
     private ulong _highestLed;
+
+    /// <summary>
+    /// Checks that a voter keeps its promise. One broken promise seldom elects a leader in time, so <see cref="CheckLease"/> misses most.
+    /// </summary>
+    /// <param name="node">The node that has handled the message.</param>
+    /// <param name="message">The message.</param>
+    /// <param name="before">The node's term and vote before it.</param>
+    public void AfterDelivery(CoreNode node, in Message message, HardState before)
+    {
+        RaftCore core = node.Core!;
+        HardState now = core.Status.HardState;
+        if (node.Config.LeasePromiseMs == 0 || message.Term != now.Term)
+            return;
+        ref (int Incarnation, RaftId Leader, long UntilMs) promise = ref _promises[node.Number];
+        if (message.Kind is MessageKind.Append or MessageKind.Heartbeat && core.Status.Leader == message.From)
+            promise = (node.Incarnation, message.From, core.Clock.MonotonicMs + node.Config.LeasePromiseMs);
+        bool hasVoted = message is { Kind: MessageKind.Vote, LeadershipTransfer: false }
+            && now.Vote == message.From
+            && (before.Term, before.Vote) != (now.Term, now.Vote);
+        if (hasVoted && promise.Incarnation == node.Incarnation && promise.Leader != now.Vote && core.Clock.MonotonicMs < promise.UntilMs)
+            throw new SimulationViolationException("I18", $"{node} votes for {now.Vote} while its promise to {promise.Leader} holds");
+    }
 
     /// <summary>After every step of a node.</summary>
     public void AfterStep(CoreNode node)
