@@ -31,6 +31,21 @@ public sealed class AdvancedOptionsTests
     }
 
     [Fact]
+    public void Without_read_indexes_every_node_answers_queries_of_bounded_staleness_without_an_entry()
+    {
+        TestCluster cluster = Formed(3, new AdvancedOptions { ReadIndex = false });
+        Add(cluster, 7);
+        ulong last = cluster.Leader.Inspect().LastIndex;
+        ReadConsistency recent = ReadConsistency.BoundedStaleness(TimeSpan.FromHours(1));
+
+        TestCall[] calls = [.. cluster.Nodes.Select(node => node.Query(Tally.TotalOf("a"), recent))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete));
+
+        Assert.All(calls, static call => Assert.Equal((ReplyStatus.Ok, 7L), (call.Status, call.Number)));
+        Assert.Equal(last, cluster.Leader.Inspect().LastIndex);
+    }
+
+    [Fact]
     public async Task Without_read_indexes_a_follower_still_passes_the_barrier_of_backups_and_migration_trials()
     {
         TestCluster cluster = Formed(3, new AdvancedOptions { ReadIndex = false });

@@ -188,6 +188,22 @@ public sealed class ReadModeTests
         cluster.AssertAllCallsEnded();
     }
 
+    [Fact]
+    public void A_follower_whose_disk_hangs_sends_confirmed_reads_to_the_leader_after_an_election_timeout()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        follower.Actors.Hold(static name => name == "storage");
+        Add(cluster, 5);
+
+        TestCall call = follower.Query(Tally.TotalOf("a"));
+        cluster.RunFor(150);
+        Assert.False(call.IsComplete);
+        cluster.RunUntil(() => call.IsComplete, withinMs: 150);
+
+        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+    }
+
     [Theory]
     [InlineData(ConsistencyLevel.Linearizable, ReplyStatus.NoLeader)]
     [InlineData(ConsistencyLevel.Lease, ReplyStatus.NoLeader)]

@@ -76,6 +76,43 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_pause_of_the_process_during_one_leased_query_moves_queries_to_the_worker_only_briefly()
+    {
+        TestCluster cluster = OneNodeWithLeases();
+        Run(cluster.Leader, cluster, ApplyCallsOfProbation);
+        cluster.RunFor(50);
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 2_000_000);
+        TestCall paused = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
+        HookedTally.Hook = null;
+        cluster.RunUntil(() => paused.IsComplete);
+        Assert.False(cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local).IsComplete);
+
+        cluster.RunFor(10_000);
+
+        Assert.True(cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local).IsComplete);
+    }
+
+    [Fact]
+    public void A_leased_answer_of_the_worker_does_not_wait_for_later_commands()
+    {
+        TestCluster cluster = OneNodeWithLeases();
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        cluster.Leader.Query(Tally.TotalOf("a")); // keeps the worker busy, so that the next two calls wait together
+        cluster.RunFor(20);
+        TestCall leased = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
+        cluster.RunFor(20);
+        TestCall command = cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(20);
+        bool wasAnsweredFirst = false;
+        HookedTally.Hook = call => wasAnsweredFirst |= call == "apply" && leased.IsComplete;
+
+        cluster.Held.Release();
+        cluster.RunUntil(() => command.IsComplete);
+
+        Assert.True(wasAnsweredFirst);
+    }
+
+    [Fact]
     public void A_cancelled_query_is_released_while_its_machine_is_still_busy()
     {
         TestCluster cluster = TestCluster.Formed(1);
@@ -89,6 +126,11 @@ public sealed partial class SlowMachineTests
 
         Assert.Equal((true, false), (cancelled.IsComplete, kept.IsComplete));
     }
+
+    private static TestCluster OneNodeWithLeases() => TestCluster.Formed(
+        1,
+        raft: TestCluster.Raft with { LeasePromiseMs = TestCluster.Raft.ElectionTimeoutMinMs },
+        machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<HookedTally>())]);
 
     private static TestCall Call(RequestKind kind, byte[] payload, ReadConsistency consistency = default) =>
         new() { Kind = kind, Machine = TestCluster.Machine, Consistency = consistency, Payload = Payload.Of(payload) };

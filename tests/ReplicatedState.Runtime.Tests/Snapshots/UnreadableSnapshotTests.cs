@@ -52,6 +52,35 @@ public sealed class UnreadableSnapshotTests
     }
 
     [Fact]
+    public void A_state_that_is_being_replayed_answers_no_query_of_bounded_staleness()
+    {
+        TestCluster cluster = Formed(3, TestCluster.Raft);
+        Run(cluster, Fragile.Unreadable);
+        long total = Fill(cluster);
+        cluster.RunFor(100);
+        TestNode follower = cluster.Nodes.First(static node => !node.Leads());
+        follower.Carry(GroupOperationKind.Snapshot);
+        cluster.RunUntil(() => follower.Group()!.SnapshotIndex == cluster.Leader.Group()!.LastIndex);
+        follower.Kill();
+        follower.Machines = MachinesOf<Strict>();
+        follower.Actors.Hold(name => name == "log fetcher" && IsReplaying());
+        follower.Start();
+        cluster.RunUntil(IsReplaying);
+        cluster.RunFor(100);
+        follower.Query(Tally.TotalOf("k")); // the leader confirms the index of the snapshot
+        cluster.RunFor(50);
+
+        TestCall bounded = follower.Query(Tally.TotalOf("k"), ReadConsistency.BoundedStaleness(TimeSpan.FromMilliseconds(100)));
+        cluster.RunFor(50);
+        follower.Actors.Release();
+        cluster.RunUntil(() => bounded.IsComplete);
+
+        Assert.Equal((ReplyStatus.Ok, total), (bounded.Status, bounded.Number));
+
+        bool IsReplaying() => follower.Log.Count("so the whole log is applied instead") > 0;
+    }
+
+    [Fact]
     public void A_damaged_snapshot_is_replaced_by_the_one_of_the_leader()
     {
         TestCluster cluster = Formed(3, Raft);

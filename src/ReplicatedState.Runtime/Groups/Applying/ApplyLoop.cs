@@ -246,7 +246,8 @@ internal sealed class ApplyLoop : IApplyObserver
     {
         while (_reads.TakeReady(_machine.Applied) is { } batch)
             _batch.Reads.Add(batch);
-        if (HasMore)
+        // The shard checks the lease again before it sends these replies, and that has to wait until the machine is back.
+        if (HasMore && !_batch.Reads.Exists(static reads => reads.IsByLease))
             _batch.Load(_log, _machine.Applied + 1, Through, wantsReplies: _waiters.Count > 0);
         if (!_batch.HasWork)
             return;

@@ -11,6 +11,8 @@ internal sealed class CallerPace
     /// <summary>With this, slow queries take a hundredth of their callers' time.</summary>
     private const int PauseFactor = 100;
 
+    private const long BriefPauseUsMax = 5_000_000;
+
     private long _pausedUntilUs;
     private bool _wasSlow;
 
@@ -23,8 +25,10 @@ internal sealed class CallerPace
         if (isSlow != _wasSlow)
             _wasSlow = isSlow;
         else if (isSlow)
-            PauseAfter(beganUs, tookUs);
+            Volatile.Write(ref _pausedUntilUs, beganUs + (tookUs * PauseFactor));
     }
 
-    public void PauseAfter(long beganUs, long tookUs) => Volatile.Write(ref _pausedUntilUs, beganUs + (tookUs * PauseFactor));
+    /// <summary>Pauses after a single slow query. The pause is limited, because the whole process may have stood still.</summary>
+    public void PauseBriefly(long beganUs, long tookUs) =>
+        Volatile.Write(ref _pausedUntilUs, beganUs + tookUs + Math.Min(tookUs * PauseFactor, BriefPauseUsMax));
 }

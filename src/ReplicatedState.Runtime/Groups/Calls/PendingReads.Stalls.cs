@@ -3,12 +3,13 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
-// Confirmed queries at a follower that gets no entries: it was removed, waits for a snapshot, or has lost its lane for entries.
+// Confirmed queries at a follower that stores no entries: it was removed, waits for a snapshot, has lost its lane for entries, or its disk
+// hangs.
 internal sealed partial class PendingReads
 {
     private (ulong Commit, long SinceMs)? _stall;
 
-    /// <summary>Sends queries to the leader if they need more entries, and none was committed here for an election timeout.</summary>
+    /// <summary>Sends queries to the leader if they need more entries, and none became applicable for an election timeout.</summary>
     public void RedirectStalled(RaftCore core, long nowMs)
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
@@ -17,7 +18,8 @@ internal sealed partial class PendingReads
             return;
         }
 
-        ulong commit = core.Status.HardState.Commit;
+        // Only entries that are durable here are applied.
+        ulong commit = Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
         if (!HasBeyond(commit))
             _stall = null;
         else if (_stall?.Commit != commit)

@@ -30,7 +30,8 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     /// <summary>Adds a query that the leader must confirm. The leader is asked at the end of the turn.</summary>
     public void Add(NodeRequest query, ReadMode mode)
     {
-        if (query.IsBoundToReplica)
+        // An entry confirms only the queries that it was proposed for: it wouldn't make the state fresh for later ones.
+        if (query.IsBoundToReplica || (query.Consistency.Level == ConsistencyLevel.BoundedStaleness && !node.Options.Advanced.ReadIndex))
             Arriving(ref _bound).Add(query);
         else if (mode == ReadMode.Lease)
             Arriving(ref _byLease).Add(query);

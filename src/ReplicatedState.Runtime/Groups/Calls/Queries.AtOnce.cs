@@ -50,10 +50,11 @@ internal sealed partial class Queries
         if (!TryRunFrom(before.Commit, query, body, out NodeReply reply, out _))
             return false;
 
-        // The machine has passed its probation, so one slow query is enough.
         long tookUs = node.Clock.MonotonicUs - query.ArrivedUs;
+        // The machine has passed its probation, so one slow query is enough.
         if (tookUs >= node.Options.Raft.TickMs * 1000L)
-            _pace.PauseAfter(query.ArrivedUs, tookUs);
+            _pace.PauseBriefly(query.ArrivedUs, tookUs);
+        _pace.Count(query.ArrivedUs, tookUs);
         if (!lease.Holds(out HardState after) || after.Term != before.Term)
             return false;
         Reply(query, reply, null);

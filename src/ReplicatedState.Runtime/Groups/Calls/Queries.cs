@@ -131,10 +131,13 @@ internal sealed partial class Queries(
 
     /// <summary>
     /// Whether the applied state contains every write that was acknowledged more than this long ago, by any leader. One tick is added to
-    /// the measured age, because a stall may hide that much.
+    /// the measured age, because a stall may hide that much. A machine that replays the log in place of an unreadable snapshot is behind
+    /// the index that the core counts as applied.
     /// </summary>
     private bool IsFresh(int maxStalenessMs) =>
-        core.StateIsFreshAsOfMs is { } asOf && core.Clock.MonotonicMs - asOf + node.Options.Raft.TickMs <= maxStalenessMs;
+        core.StateIsFreshAsOfMs is { } asOf
+        && core.Clock.MonotonicMs - asOf + node.Options.Raft.TickMs <= maxStalenessMs
+        && machine.Applied >= core.Status.Applied;
 
     /// <summary>
     /// Runs a query with a paged result. The machine produces the whole result at once, as for any query. The client fetches the pages
