@@ -42,11 +42,11 @@ public sealed partial class ZoneTreeLogStore
                 worked = true;
             }
 
+            // A merge skips only entries whose compaction is durable. At rest, or without storage.sync_writes, no other sync comes.
+            if (_unpublished.Count > 0 && (_merge is not null || IsMergeDue))
+                Sync();
             if (_merge is null && IsMergeDue)
             {
-                // A merge removes only entries whose compaction is durable. At rest, or without storage.sync_writes, no other sync comes.
-                if (_unpublished.Count > 0)
-                    Sync();
                 BeginMerge();
                 worked = true;
             }

@@ -53,5 +53,55 @@ public sealed class JournalCompactionTests
         Assert.InRange(written, Segments * 9 / 10, Segments * 103 / 100);
     }
 
+    [Fact]
+    public void Restarts_of_a_quiet_node_do_not_pile_up_segments_of_zeros()
+    {
+        var options = new JournalLogStoreOptions { SegmentBytes = SegmentBytes, ZeroFillBytes = SegmentBytes / 4 };
+        for (int start = 0; start < 50; start++)
+        {
+            using var store = JournalLogStore.Open(_disk, Directory, options);
+            if (start == 0)
+                Fill(store, Busy, first: 1, EntriesPerSegment / 4);
+            while (store.Maintain())
+            {
+            }
+
+            Assert.Equal(EntriesPerSegment / 4, store.Load(Busy).LastIndex);
+        }
+
+        Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4);
+    }
+
+    /// <summary>Under load, the store gets one turn of maintenance for each batch of writes.</summary>
+    [Fact]
+    public void An_idle_groups_entries_are_copied_forward_as_fast_as_a_busy_group_writes()
+    {
+        const ulong PerSegment = 32 * EntriesPerSegment;
+        const int IdleSegments = 4;
+        using var store = JournalLogStore.Open(_disk, Directory, new() { SegmentBytes = 32 * SegmentBytes, ZeroFillBytes = 4096 });
+        for (ulong first = 1; first <= IdleSegments * PerSegment; first += PerSegment)
+            Fill(store, new GroupId(2), first, PerSegment);
+
+        for (ulong last = PerSegment; last <= 24 * PerSegment; last += PerSegment)
+        {
+            Fill(store, Busy, last - PerSegment + 1, PerSegment);
+            store.SetSnapshot(Busy, Snapshot(last, 1));
+            store.Compact(Busy, new LogPosition(last, 1));
+            store.Sync();
+            store.Maintain();
+
+            Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4 * IdleSegments);
+        }
+    }
+
+    private static void Fill(JournalLogStore store, GroupId group, ulong first, ulong count)
+    {
+        string payload = new('a', EntryBytes - JournalRecord.HeaderBytes);
+        store.Write(group, HardState(1, 0, 0));
+        for (ulong index = first; index < first + count; index++)
+            store.Write(group, Append(Entry(index, 1, payload)));
+        store.Sync();
+    }
+
     private static bool IsSegment(string name) => JournalSegment.TryParseName(name, out _);
 }

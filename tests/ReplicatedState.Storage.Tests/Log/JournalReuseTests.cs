@@ -80,6 +80,7 @@ public sealed class JournalReuseTests
         using IStorageFile file = _disk.Open($"{Directory}/old", FileOpenMode.New);
         file.Write(0, header);
         file.SetLength(33 * SegmentBytes);
+        new SegmentReader(file, 1).TryRead(0, 0, out _, out _); // the first read of a process also builds the checksum's tables
         long before = GC.GetAllocatedBytesForCurrentThread();
 
         Assert.False(new SegmentReader(file, 1).TryRead(0, 0, out _, out _));
@@ -99,6 +100,32 @@ public sealed class JournalReuseTests
         DropSegments(store, 1);
 
         Assert.Equal(1 + spares, Files().Count);
+    }
+
+    [Fact]
+    public void The_spares_are_deleted_when_the_disk_fills_later()
+    {
+        using JournalLogStore store = Open();
+        DropSegments(store, 4);
+        Assert.Equal(3, Files().Count);
+
+        _disk.CapacityBytes = 12 * SegmentBytes;
+        SyncAndMaintain(store);
+
+        Assert.Single(Files());
+    }
+
+    [Fact]
+    public void A_start_on_a_full_disk_uses_the_space_of_the_spares()
+    {
+        DropSegments(Open(), 2);
+        _disk.KillProcess();
+        _disk.CapacityBytes = 100 * SegmentBytes;
+        _disk.CapacityBytes -= _disk.FreeBytes(Directory);
+
+        using JournalLogStore again = Open();
+
+        Assert.Equal(_last, again.Load(Group).LastIndex);
     }
 
     [Fact]

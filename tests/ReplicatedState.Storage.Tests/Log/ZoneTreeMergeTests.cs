@@ -65,6 +65,32 @@ public sealed class ZoneTreeMergeTests : IDisposable
         Assert.True(hasMerged);
     }
 
+    [Fact]
+    public void A_running_merge_skips_entries_that_were_compacted_since_it_began()
+    {
+        using var began = new ManualResetEventSlim();
+        using var disk = new ManualResetEventSlim();
+        using ZoneTreeLogStore store = Open(new() { FrozenBytesMax = 50 * EntryBytes }, onMerge: () =>
+        {
+            began.Set();
+            disk.Wait();
+        });
+        Write(store, 50);
+        Assert.True(began.Wait(TimeSpan.FromSeconds(60)));
+
+        store.SetSnapshot(Group, Snapshot(50, 1));
+        store.Compact(Group, new LogPosition(48, 1));
+        while (store.Maintain())
+        {
+        }
+
+        disk.Set();
+        Assert.True(SpinWait.SpinUntil(store.Maintain, TimeSpan.FromSeconds(60)), "the merge ends");
+        store.Dispose();
+
+        Assert.InRange(MergedBytes(), 1, 10 * EntryBytes);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -87,9 +113,9 @@ public sealed class ZoneTreeMergeTests : IDisposable
 
         Assert.InRange(MergedBytes(), 2 * EntryBytes, 4 * EntryBytes);
         Assert.Equal(2, store.Read(Group, 99, new Entry[4], long.MaxValue));
-
-        long MergedBytes() => Directory.GetFiles(_directory, "*.z").Sum(static file => new FileInfo(file).Length);
     }
+
+    private long MergedBytes() => Directory.GetFiles(_directory, "*.z").Sum(static file => new FileInfo(file).Length);
 
     private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)
     {

@@ -41,6 +41,18 @@ internal sealed class JournalFiles
 
     public IEnumerable<ulong> Numbers => _starts.Keys;
 
+    /// <summary>Deletes the files before a segment that have no start.</summary>
+    public void DeleteSparesBefore(ulong oldest)
+    {
+        // The highest number stays in the directory, so that it is never used again.
+        ulong[] spares = [.. Numbers.Where(number => number < Math.Min(oldest, Highest) && _starts[number] is null)];
+        foreach (ulong number in spares)
+        {
+            _disk.Delete(PathOf(number));
+            _starts.Remove(number);
+        }
+    }
+
     public string PathOf(ulong number) => Path.Combine(_directory, JournalSegment.NameOf(number));
 
     public IStorageFile Open(ulong number) => _disk.Open(PathOf(number), FileOpenMode.Existing);

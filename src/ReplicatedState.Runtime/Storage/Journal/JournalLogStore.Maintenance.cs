@@ -5,8 +5,10 @@ namespace ReplicatedState.Runtime.Storage;
 // Segments are dropped from the oldest on, as soon as they hold no live entry.
 public sealed partial class JournalLogStore
 {
-    /// <summary>The bytes of entries that one turn of maintenance copies.</summary>
-    private const long MovedBytesMax = 256 * 1024;
+    /// <summary>The bytes of entries that one turn of maintenance copies, unless more were written since the last one.</summary>
+    private const long MovedBytesPerTurn = 256 * 1024;
+
+    private long _writtenSinceMove;
 
     /// <inheritdoc/>
     public bool Maintain()
@@ -22,7 +24,7 @@ public sealed partial class JournalLogStore
             {
                 dueToDrop = NeedlessSegments() > 0;
                 if (!dueToDrop)
-                    return MoveEntries() || Mark() || _writer.FillAhead();
+                    return _spares.DeleteIfTight() || MoveEntries() || Mark() || _writer.FillAhead();
                 BeginBatch();
                 _writer.Append(
                     new JournalRecord(JournalRecordType.Oldest, default, default, _segments[NeedlessSegments()].Number, 0, 0, 0), default);
@@ -86,7 +88,7 @@ public sealed partial class JournalLogStore
         long liveBytes = 0;
         for (int i = 0; i < sealedCount; i++)
         {
-            sealedBytes += _segments[i].End;
+            sealedBytes += Math.Max(_segments[i].End, _segments[i].FoundBytes);
             liveBytes += _segments[i].LiveBytes;
         }
 
@@ -100,6 +102,9 @@ public sealed partial class JournalLogStore
     /// </summary>
     private bool MoveEntries()
     {
+        // No later segment is dropped before the oldest, so the copy has to keep pace with the writes.
+        long movedMax = Math.Max(MovedBytesPerTurn, _writtenSinceMove);
+        _writtenSinceMove = 0;
         if (!IsCopyDue())
             return false;
         BeginBatch();
@@ -107,7 +112,7 @@ public sealed partial class JournalLogStore
         long moved = 0;
         foreach (JournalGroup log in _groups.Values)
         {
-            for (ulong index = log.FirstIn(oldest); index != 0 && log.Holds(index) && moved < MovedBytesMax; index++)
+            for (ulong index = log.FirstIn(oldest); index != 0 && log.Holds(index) && moved < movedMax; index++)
             {
                 if (!ReferenceEquals(log.PlaceOf(index).Segment, oldest))
                     continue;

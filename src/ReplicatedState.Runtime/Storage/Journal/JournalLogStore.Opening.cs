@@ -56,6 +56,9 @@ public sealed partial class JournalLogStore
             _segments.AddRange(recovery.Segments);
         }
 
+        // On a full disk, the new segment needs their space.
+        files.DeleteSparesBefore(recovery.Oldest);
+
         // Everything that the store returns from now on counts as durable: the node relies on it without writing it again. It isn't known
         // whether the last batch was synced, so that batch is written again.
         ulong number = _firstOfRun = files.Highest + 1;
@@ -73,7 +76,7 @@ public sealed partial class JournalLogStore
         RemoveLeftovers(files, oldest);
     }
 
-    /// <summary>Deletes spares, segments that were being dropped when the power failed, and those whose start is incomplete.</summary>
+    /// <summary>Deletes segments that were being dropped when the power failed, and those whose start is incomplete.</summary>
     private void RemoveLeftovers(JournalFiles files, ulong oldest)
     {
         int dropped = _segments.FindIndex(segment => segment.Number >= oldest);

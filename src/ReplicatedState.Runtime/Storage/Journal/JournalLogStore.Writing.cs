@@ -78,6 +78,7 @@ public sealed partial class JournalLogStore
     {
         Invariant.Holds(entry.Index == log.LastIndex + 1, "entries are written without gaps");
         ReadOnlySpan<byte> payload = entry.Payload.Span;
+        _writtenSinceMove += JournalRecord.HeaderBytes + payload.Length;
         log.Append(_writer.Append(
             new JournalRecord(JournalRecordType.Entry, log.Id, entry.Kind, entry.Index, entry.Term, entry.LogTimeMs, payload.Length),
             payload));

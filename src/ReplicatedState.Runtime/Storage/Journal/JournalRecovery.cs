@@ -32,7 +32,8 @@ internal sealed class JournalRecovery(string directory, JournalFiles files, Sort
         for (int i = 0; i < files.Chain.Count; i++)
         {
             (ulong number, SegmentStart start) = files.Chain[i];
-            var segment = new JournalSegment(number, files.Open(number));
+            IStorageFile file = files.Open(number);
+            var segment = new JournalSegment(number, file) { FoundBytes = file.Length };
             Segments.Add(segment);
             Oldest = Math.Max(Oldest, start.Oldest);
             if (i < files.Chain.Count - 1)

@@ -14,6 +14,9 @@ internal sealed class JournalSegment(ulong number, IStorageFile file) : IDisposa
     /// <summary>Where its last record ends.</summary>
     public long End { get; set; }
 
+    /// <summary>The size of its file, if an earlier run wrote it: that may end with zeros, or with the rest of a spare.</summary>
+    public long FoundBytes { get; init; }
+
     /// <summary>The checksum of its last record.</summary>
     public uint LastChecksum { get; set; }
 

@@ -19,8 +19,7 @@ internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStor
     public void Drop(JournalSegment segment, bool isOfThisRun)
     {
         // The salt is lost with a damaged start, so only the record of the newest segment shows that a reused file was synced.
-        bool mayKeep = options.RecordsNewestSegment && HasRoom;
-        bool keeps = mayKeep && isOfThisRun && _paths.Count < CountMax;
+        bool keeps = options.RecordsNewestSegment && isOfThisRun && _paths.Count < CountMax && HasRoom;
         string path = segment.File.Path;
         if (keeps)
         {
@@ -35,8 +34,17 @@ internal sealed class SpareSegments(IDisk disk, string directory, JournalLogStor
             _paths.Enqueue(path);
         else
             disk.Delete(path);
-        while (!mayKeep && _paths.TryDequeue(out string? spare))
+    }
+
+    /// <summary>Deletes the spares if the disk has filled; false if there was nothing to do.</summary>
+    public bool DeleteIfTight()
+    {
+        if (_paths.Count == 0 || HasRoom)
+            return false;
+        while (_paths.TryDequeue(out string? spare))
             disk.Delete(spare);
+        disk.SyncDirectory(directory);
+        return true;
     }
 
     /// <summary>Opens the file of a new segment: a spare, or else an empty one. The caller syncs the directory.</summary>
