@@ -103,8 +103,12 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 
+    /// <summary>Whether <see cref="Connect"/> adds TLS with a node's certificates.</summary>
+    internal bool ConnectsByTls { get; set; }
+
     /// <summary>How long a connection is used.</summary>
-    internal TimeSpan ConnectionMaxAge => Security.UsesTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
+    internal TimeSpan ConnectionMaxAge =>
+        Security.UsesTls || Tls is not null || ConnectsByTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
 
     internal ConnectionSettings Connections => new()
     {

@@ -213,6 +213,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         LiveOptions live = provider.GetRequiredService<LiveOptions>();
         options.TraceSampleRate = () => live.Current.Observability.Tracing.EffectiveRate;
         options.Connect = security.Connect;
+        options.ConnectsByTls = configuration.Options.Security.UsesTls;
         options.Security.ConnectionMaxAge = configuration.Options.Security.ConnectionMaxAge;
         options.Security.NodeProof = () => security.CallProof;
         var self = new InProcessEndpoint(

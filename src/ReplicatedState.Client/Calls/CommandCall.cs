@@ -114,6 +114,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);
+        route.Reader.MoveTo(endpoint);
         route.LeaderWait.End();
     }
 

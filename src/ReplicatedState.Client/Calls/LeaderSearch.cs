@@ -4,7 +4,8 @@ namespace ReplicatedState.Client.Calls;
 /// Asks the other nodes which node leads a machine's group, while a node is silent. If they name another leader, the waiting calls leave
 /// the silent node. If they don't, it is only a busy leader, and the calls keep waiting.
 /// </summary>
-internal sealed class LeaderSearch(string? machine, PreferredEndpoint leader, PreferredEndpoint[] nearest, EndpointDirectory directory)
+internal sealed class LeaderSearch(
+    string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] nearest, EndpointDirectory directory)
 {
     /// <summary>
     /// An id that no session has, so closing it has no effect. Only the leader executes the request, and every other node replies with the
@@ -28,6 +29,8 @@ internal sealed class LeaderSearch(string? machine, PreferredEndpoint leader, Pr
             {
                 if (await AskAsync(asked).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
                     continue;
+                if (ReferenceEquals(reader.Current, silent))
+                    reader.TryFollow(found, silent);
                 foreach (PreferredEndpoint preferred in nearest)
                     preferred.Leave(silent);
                 silent.EndCalls($"the node stopped answering, and {found} is the leader");

@@ -13,9 +13,10 @@ internal sealed class MachineRoute
         _environment = environment;
         Machine = machine;
         Leader = new PreferredEndpoint(environment.Directory);
+        Reader = new PreferredEndpoint(environment.Directory);
         Nearest = [new(environment.Directory), new(environment.Directory), new(environment.Directory)];
         Watched = new PreferredEndpoint(environment.Directory);
-        LeaderSearch = new LeaderSearch(machine, Leader, Nearest, environment.Directory);
+        LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
@@ -30,6 +31,12 @@ internal sealed class MachineRoute
 
     /// <summary>The known leader of the machine's group.</summary>
     public PreferredEndpoint Leader { get; }
+
+    /// <summary>
+    /// The node for linearizable and leased queries. It moves to the leader only when that has answered a command: a follower may reach a
+    /// leader that this client doesn't.
+    /// </summary>
+    public PreferredEndpoint Reader { get; }
 
     /// <summary>Finds another leader while the known one is silent.</summary>
     public LeaderSearch LeaderSearch { get; }
@@ -67,7 +74,7 @@ internal sealed class MachineRoute
     /// <summary>The node for queries of a level. A node that refuses one level may be the only one that answers a weaker one.</summary>
     public PreferredEndpoint PreferredFor(ConsistencyLevel level) => level switch
     {
-        ConsistencyLevel.Linearizable or ConsistencyLevel.Lease => Leader,
+        ConsistencyLevel.Linearizable or ConsistencyLevel.Lease => Reader,
         ConsistencyLevel.BoundedStaleness => Nearest[0],
         ConsistencyLevel.Session => Nearest[1],
         _ => Nearest[2],

@@ -17,10 +17,11 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private (string Node, string? Reason) _lastFailure;
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
     private ConsensusException? _lastRefusal;
-    private int _halted;
+    private int _refusers;
     private int _overloaded;
     private bool _lacksLeader;
     private bool _wasWoken;
+    private bool _hasLostPatience;
 
     /// <summary>The timestamp from which <see cref="Lifetime"/> counts.</summary>
     public long StartedAt { get; set; } = environment.Options.TimeProvider.GetTimestamp();
@@ -132,7 +133,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
     protected AttemptOutcome RetryAtOnce() => Retry(_schedule.Redirected(Environment.Directory.Count));
 
     /// <summary>Retries after a delay, with the same preferred node.</summary>
-    protected AttemptOutcome RetryLater() => Retry(_schedule.AfterDelay());
+    protected AttemptOutcome RetryLater()
+    {
+        TimeSpan? delay = _schedule.AfterDelay();
+
+        // A node's own client must not sleep past the moment at which it may ask the other members.
+        if (delay is { } wait && Environment.Options.OwnNode is not null && !_hasLostPatience)
+            delay = Min(wait, Max(Patience - (Lifetime - Remaining), Environment.Options.Resilience.RetryDelay));
+        return Retry(delay);
+    }
 
     /// <summary>
     /// Schedules another attempt. Fails if no retry is left, or if only one node can answer and the call's lifetime ends before the
@@ -179,7 +188,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
             return AttemptOutcome.Failed(End(_lastRefusal!));
         if (Lifetime - Remaining >= Patience)
-            LearnOwnMembers();
+            LosePatience();
         switch (reply.Status)
         {
             case ReplyStatus.NotLeader:
@@ -193,9 +202,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 return Retry(_schedule.OnAnotherNode(nodes));
 
             case ReplyStatus.MachineHalted:
-                // The cause usually halts the machine on every node until an operator acts, so waiting doesn't help.
+            case ReplyStatus.Unauthenticated:
+                // Usually every node refuses until an operator acts, so waiting doesn't help. But one node alone may be the cause.
                 Preferred.Leave(endpoint);
-                return ++_halted < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(_lastRefusal!));
+                return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(_lastRefusal!));
+
+            case ReplyStatus.AccessDenied:
+                // The address may have been given to a node of another cluster, which would deny every later call too.
+                Preferred.Leave(endpoint);
+                return AttemptOutcome.Failed(End(_lastRefusal!));
 
             case ReplyStatus.NoLeader:
             case ReplyStatus.StaleRead:
@@ -246,6 +261,17 @@ internal abstract class RetriedCall(CallEnvironment environment)
         Seen?.Note(reply);
         Cancelled?.NoteResult();
         AnsweredBy = endpoint;
+    }
+
+    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+
+    /// <summary>The delays that grew at the own node say nothing about the other members.</summary>
+    private void LosePatience()
+    {
+        LearnOwnMembers();
+        if (Environment.Options.OwnNode is not null && !_hasLostPatience)
+            _schedule.RestartDelays();
+        _hasLostPatience = true;
     }
 
     /// <summary>A node's own client knows only that node until it needs another.</summary>

@@ -28,6 +28,9 @@ internal struct RetrySchedule(ResilienceOptions options)
     /// <returns>The delay; null if no retry is left.</returns>
     public TimeSpan? AfterDelay() => MayRetry() ? Wait() : null;
 
+    /// <summary>Makes the next delay as short as the first.</summary>
+    public void RestartDelays() => _waits = 0;
+
     private bool MayRetry() => options.EnableRetry && _retries++ < (options.MaxRetries ?? int.MaxValue);
 
     // Jitter spreads the retries of clients that failed in the same election.

@@ -12,7 +12,7 @@ internal static class SharedReadCall
         ReplicatedStateClientOptions options = environment.Options;
         if (route.SharedReads is not { } reads
             || !environment.Admits(request, token)
-            || (route.Leader.Current != environment.Directory.First && !options.OwnNode!.Leads(route.Machine)))
+            || (route.Reader.Current != environment.Directory.First && !options.OwnNode!.Leads(route.Machine)))
             return null;
         return reads.TryBegin(request.Written, RetriedCall.Min(options.AttemptTimeout, options.CallTimeout), token);
     }

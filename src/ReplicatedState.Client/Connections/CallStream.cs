@@ -142,12 +142,19 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <returns>Why the stream ended. All its pending calls end with the same reason.</returns>
     public async Task<string> ServeAsync()
     {
+        // Calls that were written would count as lost, although this node reads none.
+        if (_call!.Headers.Get(ClientProtocol.FullHeader) is not null)
+        {
+            End(ClientProtocol.Full, ReplyStatus.Overloaded);
+            return ClientProtocol.Full;
+        }
+
         string reason = "the node ended the stream";
         ReplyStatus refusal = ReplyStatus.Ok;
-        Task writing = WriteAsync(_call!);
+        Task writing = WriteAsync(_call);
         try
         {
-            await _call!.ReadAllAsync(this, CancellationToken.None).ConfigureAwait(false);
+            await _call.ReadAllAsync(this, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e)
         {

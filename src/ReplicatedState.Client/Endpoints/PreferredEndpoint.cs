@@ -23,6 +23,13 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, IClientEndp
         return true;
     }
 
+    /// <summary>Switches to a node that has answered. Called for every command, so it writes only what changes.</summary>
+    public void MoveTo(IClientEndpoint answering)
+    {
+        if (only is null && !ReferenceEquals(_current, answering))
+            _current = answering;
+    }
+
     /// <summary>Switches from a node that could not answer to the next one, unless another call already did.</summary>
     public void Leave(IClientEndpoint failed)
     {

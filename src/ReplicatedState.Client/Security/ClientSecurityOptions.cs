@@ -37,8 +37,8 @@ public sealed class ClientSecurityOptions
     public bool SkipVerify { get; set; }
 
     /// <summary>
-    /// How long a TLS connection is used (<c>security.connection_max_age</c>), so that renewed certificates come into use. The client opens
-    /// the next connection before, and loses no call. At least 1 s; the default is 24 h.
+    /// How long a TLS connection is used (<c>security.connection_max_age</c>), so that renewed certificates come into use. Calls under way
+    /// end on the old connection, so none is lost. At least 1 s; the default is 24 h.
     /// </summary>
     public TimeSpan ConnectionMaxAge { get; set; } = TimeSpan.FromHours(24);
 

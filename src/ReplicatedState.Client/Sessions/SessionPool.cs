@@ -113,6 +113,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
 
     private Task Opening()
     {
+        TaskCompletionSource opened;
         lock (_gate)
         {
             if (_opening is { IsCompleted: false })
@@ -121,26 +122,32 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
                 throw new OverloadedException(
                     $"The client has {SessionsMax} sessions with {ClientSession.Window} unanswered commands each, and can't open more: "
                     + "await replies before you send further commands.");
-
-            // All callers share the opening, so the async-locals of one caller must not flow into it, and no caller's token cancels it.
-            using (DetachedFlow.Enter())
-                _opening = OpenAsync();
-
-            // All waiting callers may have been cancelled. Observe the exception, so that it isn't raised as unobserved on the finalizer
-            // thread.
-            _ = _opening.ContinueWith(
-                static failed => failed.Exception,
-                CancellationToken.None,
-                TaskContinuationOptions.OnlyOnFaulted | TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default);
-            return _opening;
+            opened = new TaskCompletionSource();
+            _opening = opened.Task;
         }
+
+        // Outside the lock: an opening takes the locks of endpoints, under which a move to another cluster calls Abandon.
+        _ = OpenAsync(opened);
+        return opened.Task;
     }
 
-    private async Task OpenAsync()
+    private async Task OpenAsync(TaskCompletionSource opened)
     {
-        ulong id = await open().ConfigureAwait(false);
-        lock (_gate)
-            _sessions.Add(new ClientSession(id));
+        try
+        {
+            // All callers share the opening, so the async-locals of one caller must not flow into it, and no caller's token cancels it.
+            Task<ulong> opening;
+            using (DetachedFlow.Enter())
+                opening = open();
+            ulong id = await opening.ConfigureAwait(false);
+            lock (_gate)
+                _sessions.Add(new ClientSession(id));
+            opened.SetResult();
+        }
+        catch (Exception e)
+        {
+            opened.SetException(e);
+            _ = opened.Task.Exception; // all waiting callers may have been cancelled, and it would be raised as unobserved
+        }
     }
 }

@@ -32,6 +32,12 @@ internal static class ClientProtocol
     /// <summary>The header in which a node names its <see cref="ClusterIdentity"/>.</summary>
     public const string IdentityHeader = "consensus-cluster-identity";
 
+    /// <summary>The header with which a node says that it reads no call of this stream, for the reason <see cref="Full"/>.</summary>
+    public const string FullHeader = "consensus-full";
+
+    /// <summary>Why a node refuses a further client.</summary>
+    public const string Full = "The node has the maximum number of client connections (transport.max_connections).";
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

@@ -17,7 +17,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     /// <summary>Passes a stream's calls to the node, and sends the replies, until the stream ends.</summary>
     public async Task ServeAsync(IAcceptedStream stream, CancellationToken cancellation)
     {
-        Admit(stream.Request);
+        bool isAdmitted = TryAdmit(stream.Request);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, transport.Stopping);
         IRequestSink node = SinkFor(stream.Request);
         var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses);
@@ -28,10 +28,14 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             headers.Add(ClientProtocol.ClusterHeader, cluster);
         if (node.Identity is { } own)
             headers.Add(ClientProtocol.IdentityHeader, new ClusterIdentity(own.ClusterGuid ?? default, own.Epoch).ToString());
+        if (!isAdmitted)
+            headers.Add(ClientProtocol.FullHeader, "1");
 
         // The client sends no calls before it has received these headers. So it can distinguish calls that were never sent from calls that
         // were lost.
         await stream.WriteHeadersAsync(headers).ConfigureAwait(false);
+        if (!isAdmitted)
+            throw Full();
         Task writing = WriteAsync(replies, stream, ending);
         try
         {
@@ -80,20 +84,30 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     /// <exception cref="RpcException">Clients have too many connections already.</exception>
     public void Admit(HttpContext request)
     {
-        if (request.Features.Get<IPeerPortConnection>()?.TryServeClient() != false)
-            return;
-        long nowMs = clock.MonotonicMs;
-        long nextMs = Volatile.Read(ref _nextFullLogMs);
-        if (nowMs >= nextMs && Interlocked.CompareExchange(ref _nextFullLogMs, nowMs + FullLogIntervalMs, nextMs) == nextMs)
-            LogFull(logger, $"{request.Connection.RemoteIpAddress}:{request.Connection.RemotePort}");
-        throw new RpcException(
-            new Status(StatusCode.Unavailable, "The node has the maximum number of client connections (transport.max_connections)."));
+        if (!TryAdmit(request))
+            throw Full();
     }
 
     /// <summary>The largest result that both the node and the client accept, in bytes.</summary>
     public int ReplySizeMax(HttpContext request) => Math.Min(
         transport.Settings.MaxMessageSize,
         ClientProtocol.SizeIn(request.Request.Headers[ClientProtocol.MessageSizeHeader]) ?? int.MaxValue);
+
+    private static RpcException Full() => new(new Status(StatusCode.Unavailable, ClientProtocol.Full));
+
+    private bool TryAdmit(HttpContext request)
+    {
+        IPeerPortConnection? connection = request.Features.Get<IPeerPortConnection>();
+        if (request.Features.Get<ClientIdentity>() is { IsMember: true })
+            connection?.ServeMember();
+        if (connection?.TryServeClient() != false)
+            return true;
+        long nowMs = clock.MonotonicMs;
+        long nextMs = Volatile.Read(ref _nextFullLogMs);
+        if (nowMs >= nextMs && Interlocked.CompareExchange(ref _nextFullLogMs, nowMs + FullLogIntervalMs, nextMs) == nextMs)
+            LogFull(logger, $"{request.Connection.RemoteIpAddress}:{request.Connection.RemotePort}");
+        return false;
+    }
 
     [LoggerMessage(
         70,

@@ -40,6 +40,8 @@ internal abstract class ClientCall : NodeRequest
     {
         if (reply.Body.Length > ReplySizeMax)
             Answer(ReplyTooLarge.Instead(reply, Kind, ReplySizeMax));
+        else if (reply.Message is not null)
+            Answer(ReplyTooLarge.WithFittingTexts(reply, ReplySizeMax));
         else
             Answer(reply);
     }

@@ -56,7 +56,9 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
             _unanswered++;
             if (_unanswered <= unansweredMax)
                 return Admission.Submit;
-            return _unanswered <= 2L * unansweredMax ? Admission.Refuse : Admission.CloseStream;
+
+            // A burst of calls may be read before the loop that writes the refusals gets a thread, so their number proves nothing.
+            return _unanswered <= 2L * unansweredMax || _outgoing.QueuedBytes < QueuedBytesMax ? Admission.Refuse : Admission.CloseStream;
         }
     }
 

@@ -7,6 +7,18 @@ namespace ReplicatedState.Transport.Clients;
 /// </summary>
 internal static class ReplyTooLarge
 {
+    /// <summary>Code and message of this length fit into the 64 KiB that a client accepts besides a result.</summary>
+    private const int TextCharactersMax = 8000;
+
+    /// <summary>Shortens the texts of a rejection or an exception, which the application chooses, if they may not fit.</summary>
+    public static NodeReply WithFittingTexts(in NodeReply reply, int sizeMax)
+    {
+        long bytesMax = reply.Body.Length + (3L * ((reply.Code?.Length ?? 0) + (reply.Message?.Length ?? 0)));
+        return bytesMax <= sizeMax ? reply : reply with { Code = Shorten(reply.Code), Message = Shorten(reply.Message) };
+
+        static string? Shorten(string? text) => text is { Length: > TextCharactersMax } ? text[..TextCharactersMax] + "…" : text;
+    }
+
     /// <summary>
     /// For a command, the replacement says that it was executed but its reply can't be sent; for a query, that it can't be answered.
     /// </summary>

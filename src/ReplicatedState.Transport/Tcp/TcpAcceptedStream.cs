@@ -1,3 +1,4 @@
+using System.IO.Pipelines;
 using System.Net;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
@@ -36,6 +37,17 @@ internal sealed class TcpAcceptedStream(ConnectionContext connection, Connection
         await WriteControlAsync(TcpFrameKind.End, TcpProtocol.Encode(status), CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopWritingAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Reads until the dialler closes the connection. Closing it here with an unread ping would reset it, and drop the replies that are
+    /// still on their way.
+    /// </summary>
+    public async Task AwaitCloseAsync(CancellationToken cancellation)
+    {
+        PipeReader input = connection.Transport.Input;
+        for (ReadResult read = default; !read.IsCompleted; input.AdvanceTo(read.Buffer.End))
+            read = await input.ReadAsync(cancellation).ConfigureAwait(false);
     }
 
     protected override void Abort() => connection.Abort();

@@ -77,6 +77,11 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         {
             await stream.EndAsync(end).ConfigureAwait(false);
         }
+
+        if (end.StatusCode != StatusCode.OK || stream.Headers.GetValue(TcpProtocol.PathHeader) != ClientProtocol.Call.Path)
+            return;
+        ending.CancelAfter(transport.Settings.Timeout);
+        await stream.AwaitCloseAsync(ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<Status> RouteAsync(TcpAcceptedStream stream, CancellationToken cancellation)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
@@ -177,6 +178,45 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
         for (; clock.Elapsed < TimeSpan.FromSeconds(5); written++)
             Assert.Equal("billing: hello", await ledger.WriteAsync("hello"));
         Assert.Equal(written, await ledger.CountAsync());
+        Assert.Equal(TimeSpan.FromSeconds(1), cluster.ServiceOf<InProcessClient>(0).Options.Connections.MaxAge);
+    }
+
+    [Fact]
+    public void A_client_with_TLS_options_of_the_framework_renews_its_connections_too() =>
+        Assert.Equal(TimeSpan.FromHours(24), new ReplicatedStateClientOptions { Tls = new() }.Connections.MaxAge);
+
+    [Fact]
+    public async Task A_node_with_too_many_clients_says_so_and_still_serves_the_client_of_a_member()
+    {
+        await using SecureCluster cluster = await StartAsync(3, (name, consensus) =>
+        {
+            Protect(name, consensus);
+            consensus.Transport.MaxConnections = 8;
+        });
+        string billing = _authority.Issue("billing.pem", ["billing"]);
+        var clients = new List<ReplicatedStateClient>();
+        try
+        {
+            OverloadedException refusal = await Assert.ThrowsAsync<OverloadedException>(async () =>
+            {
+                while (clients.Count < 20)
+                {
+                    ReplicatedStateClientOptions options =
+                        new() { Endpoints = { cluster.PeerAddress(cluster.Leader) }, Resilience = { MaxRetries = 0 } };
+                    Present(options.Security, billing);
+                    clients.Add(new ReplicatedStateClient(options));
+                    await new LedgerClient(clients[^1].Machine("ledger")).CountAsync(ReadConsistency.Local);
+                }
+            });
+
+            Assert.Contains("transport.max_connections", refusal.Message, StringComparison.Ordinal);
+            Assert.EndsWith("hello", await cluster.ServiceOf<ILedgerClient>(cluster.Follower).WriteAsync("hello"), StringComparison.Ordinal);
+        }
+        finally
+        {
+            foreach (ReplicatedStateClient client in clients)
+                await client.DisposeAsync();
+        }
     }
 
     [Fact]

@@ -52,6 +52,12 @@ internal sealed class SecureCluster : IAsyncDisposable
 
     public NodeStatus StatusOf(int node) => _nodes[node]!.Services.GetRequiredService<ReplicatedNode>().Status;
 
+    public T ServiceOf<T>(int node)
+        where T : notnull => _nodes[node]!.Services.GetRequiredService<T>();
+
+    /// <summary>The index of the node that leads the ledger.</summary>
+    public int Leader => Array.IndexOf(_names, StatusOf(0).Groups.Single(group => group.Name == "ledger").LeaderName);
+
     /// <summary>The index of a node that doesn't lead the ledger.</summary>
     public int Follower => Array.FindIndex(_names, name => name != StatusOf(0).Groups.Single(group => group.Name == "ledger").LeaderName);
 

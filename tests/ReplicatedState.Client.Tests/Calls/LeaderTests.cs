@@ -118,6 +118,70 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task A_nodes_own_client_asks_the_other_members_after_three_seconds_however_long_its_delays_have_grown()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
+        await using var client = new TestClient(
+            cluster,
+            options =>
+            {
+                options.OwnNode = new ScriptedOwnNode { Members = "a:1,b:1" };
+                options.Resilience = new ResilienceOptions { RetryBackoffFactor = 1_000_000, MaxRetryDelay = TimeSpan.FromDays(1) };
+            },
+            "a:1");
+
+        Task<string> query = client.QueryAsync("q");
+        TimeSpan took = await client.AdvanceUntilEndAsync(query);
+
+        Assert.Equal("done", await query);
+        Assert.InRange(took, TimeSpan.FromSeconds(3), TimeSpan.FromHours(1)); // the clock may run ahead of the client
+    }
+
+    [Fact]
+    public async Task Commands_for_an_unreachable_leader_do_not_take_queries_away_from_a_follower_that_answers_them()
+    {
+        var cluster = new ScriptedCluster(sent =>
+            sent.Address == "b:1" ? Reply.NotSent() : sent.Kind == ClientCallKind.Query ? Reply.Ok() : Reply.NotLeader("b:1"));
+        await using var client = new TestClient(cluster, options => options.Resilience.MaxRetries = 0);
+        await Assert.ThrowsAsync<NotLeaderException>(() => client.CommandAsync("x"));
+
+        await client.QueryAsync("q");
+
+        Assert.Equal("a:1", cluster.Log.Single(static sent => sent.Payload == "q").Address);
+    }
+
+    [Fact]
+    public async Task A_node_that_refuses_the_credentials_is_passed_over()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.Unauthenticated) : Reply.Ok());
+        await using var client = new TestClient(cluster);
+
+        Assert.Equal("done", await client.QueryAsync("q"));
+    }
+
+    [Fact]
+    public async Task Credentials_that_every_node_refuses_end_the_call_without_a_delay()
+    {
+        var cluster = new ScriptedCluster(_ => Reply.Of(ReplyStatus.Unauthenticated));
+        await using var client = new TestClient(cluster);
+
+        await Assert.ThrowsAsync<UnauthenticatedException>(() => client.QueryAsync("q"));
+
+        Assert.Equal(["a:1", "b:1", "c:1"], cluster.Log.Select(static sent => sent.Address));
+    }
+
+    [Fact]
+    public async Task The_call_after_a_denied_one_goes_to_another_node()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.AccessDenied) : Reply.Ok());
+        await using var client = new TestClient(cluster);
+
+        await Assert.ThrowsAsync<AccessDeniedException>(() => client.QueryAsync("q"));
+
+        Assert.Equal("done", await client.QueryAsync("q"));
+    }
+
+    [Fact]
     public async Task The_leader_is_remembered_for_each_machine()
     {
         var cluster = new ScriptedCluster(sent =>

@@ -21,12 +21,13 @@ public sealed class ReplyStreamTests
 
         for (ulong id = 0; id < 10; id++)
             Assert.Equal(Admission.Submit, replies.Admit());
-        for (ulong id = 0; id < 10; id++)
-        {
-            Assert.Equal(Admission.Refuse, replies.Admit());
-            replies.Write(id, new NodeReply { Status = ReplyStatus.Overloaded });
-        }
+        var refusal = new NodeReply { Status = ReplyStatus.Overloaded, Message = new string('x', 1024) };
+        ulong refused = 0;
+        while (refused < 100_000 && replies.Admit() == Admission.Refuse)
+            replies.Write(++refused, refusal);
 
+        // A burst of calls is only refused: the stream ends when 32 MiB of replies wait.
+        Assert.InRange(refused, 31_000UL, 33_000UL);
         Assert.Equal(Admission.CloseStream, replies.Admit());
         await Wait.UntilAsync(() => network.Writes == 1, "a write has begun");
 

@@ -38,6 +38,23 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_rejection_whose_text_exceeds_the_message_size_arrives_shortened()
+    {
+        string text = new('€', 2_000_000);
+        await using NodeHost host = await StartAsync(new ScriptedNode((_, request) =>
+        {
+            request.Payload.Release();
+            request.Complete(new NodeReply { Status = ReplyStatus.Rejected, Code = "too_poor", Message = text });
+        }));
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address }, Resilience = { MaxRetries = 0 } });
+
+        CommandRejectedException rejection = await Assert.ThrowsAsync<CommandRejectedException>(
+            async () => await client.Machine().QueryAsync(Call.Of("q"), default, default));
+
+        Assert.Equal(text[..8000] + "…", rejection.Message);
+    }
+
+    [Fact]
     public async Task Every_consistency_reaches_the_node_unchanged()
     {
         ReadConsistency[] asked =

@@ -7,6 +7,7 @@ using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -101,6 +102,35 @@ public sealed class FramingTests
         time.Advance(TimeSpan.FromSeconds(30));
 
         Assert.False(near.IsAborted);
+    }
+
+    /// <summary>Closing a socket with unread bytes resets the connection, and drops what it hasn't sent yet.</summary>
+    [Fact]
+    public async Task A_ping_after_the_last_call_does_not_cost_a_slow_client_its_last_reply()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await NodeHost.StartAsync(node, isTcp: true);
+        using var client = new TcpClient { ReceiveBufferSize = 2048 };
+        await client.ConnectAsync("127.0.0.1", host.Port);
+        NetworkStream stream = client.GetStream();
+        var calls = new RequestBatch { Requests = { new Protocol.Client.V1.ClientRequest { Id = 1, Kind = Kind.Query } } };
+        await stream.WriteAsync((byte[])
+        [
+            .. TcpProtocol.Preface,
+            .. Encode(TcpFrameKind.Headers, TcpProtocol.Encode([new("path", ClientProtocol.Call.Path)]).Bytes.ToArray()),
+            .. Encode(TcpFrameKind.Message, Google.Protobuf.MessageExtensions.ToByteArray(calls)),
+            .. Encode(TcpFrameKind.End, TcpProtocol.Encode(global::Grpc.Core.Status.DefaultSuccess).Bytes.ToArray()),
+        ]);
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node has the call");
+        await stream.WriteAsync(Encode(TcpFrameKind.Ping, []));
+
+        ScriptedNode.Answer(node.Kept.Single(), body: new byte[12_000]);
+        await Task.Delay(200); // the node's socket takes the reply, and the node ends the stream
+        client.Client.Shutdown(SocketShutdown.Send);
+        using var received = new MemoryStream();
+        await stream.CopyToAsync(received).WaitAsync(Wait.Limit);
+
+        Assert.InRange(received.Length, 12_000, 13_000);
     }
 
     [Fact]
