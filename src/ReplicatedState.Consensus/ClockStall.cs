@@ -6,6 +6,7 @@ namespace ReplicatedState.Consensus;
 public sealed partial class RaftCore
 {
     private long _stalledAtMs;
+    private bool _hasRestartedCheck;
 
     /// <summary>
     /// Reports that the node didn't run, or that its monotonic clock stood still. Call it with the new <see cref="Clock"/>, before any
@@ -14,8 +15,8 @@ public sealed partial class RaftCore
     /// <remarks>
     /// Every stall voids the lease and the freshness of the state, however short it was.
     /// A stall of more than half of <see cref="CoreConfig.ElectionTicksMin"/> also affects leadership. A leader sends heartbeats at once,
-    /// and its quorum has <see cref="CoreConfig.ElectionTicksMin"/> to answer them. Any other node waits at least two heartbeat intervals
-    /// before it campaigns, so that it hears a healthy leader first.
+    /// and its quorum has <see cref="CoreConfig.ElectionTicksMin"/> to answer them, counted from the first of several stalls. Any other
+    /// node waits at least two heartbeat intervals before it campaigns, so that it hears a healthy leader first.
     /// </remarks>
     /// <param name="missedTicks">The number of ticks that were missed, 0 or more. The core doesn't make up for them.</param>
     public void OnClockStall(int missedTicks)
@@ -36,9 +37,15 @@ public sealed partial class RaftCore
             return;
         }
 
-        _electionElapsed = 0;
-        for (int i = 0; i < _progress.Count; i++)
-            _progress[i].RecentlyActive = false;
+        // Only once between two checks. They also abort transfers, so stalls must not put them off for ever.
+        if (!_hasRestartedCheck)
+        {
+            _hasRestartedCheck = true;
+            _electionElapsed = 0;
+            for (int i = 0; i < _progress.Count; i++)
+                _progress[i].RecentlyActive = false;
+        }
+
         BroadcastHeartbeat();
     }
 }

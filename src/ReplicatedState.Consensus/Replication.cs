@@ -137,7 +137,8 @@ public sealed partial class RaftCore
         }
 
         Invariant.Holds(m.Log.Index <= _log.Last.Index, "a member acknowledges only what this leader has sent");
-        if (peer.Acknowledge(m.Log.Index) || (peer.Match == m.Log.Index && peer.State == ProgressState.Probe))
+        // Index 0 acknowledges nothing: it is the reply to a message of an older term, which this node may have led too.
+        if (peer.Acknowledge(m.Log.Index) || (m.Log.Index > 0 && peer.Match == m.Log.Index && peer.State == ProgressState.Probe))
             OnProgress(peer);
     }
 

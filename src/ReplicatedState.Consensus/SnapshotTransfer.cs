@@ -65,6 +65,9 @@ public sealed partial class RaftCore
     /// <summary>Reports that the log was compacted: <see cref="ILogReader.FirstIndex"/> has moved.</summary>
     public void OnCompacted()
     {
+        // The executor has compacted the log that a received snapshot is about to replace.
+        if (_log.IsReplacementPending)
+            return;
         Invariant.Holds(_log.FirstIndex <= _applied + 1, "only applied entries are compacted");
         _configurations.ForgetBelow(_log.Base.Index);
     }

@@ -73,8 +73,10 @@ public sealed partial class RaftCore
         if (_electionElapsed >= _config.ElectionTicksMin)
         {
             _electionElapsed = 0;
+            _hasRestartedCheck = false;
             if (_config.CheckQuorum && !CheckQuorum())
                 return;
+            EndActivityWindows();
             if (!_transferTarget.IsNone)
             {
                 AbortTransfer();
@@ -98,6 +100,8 @@ public sealed partial class RaftCore
         if (_heartbeatElapsed >= _config.HeartbeatTicks)
         {
             _heartbeatElapsed = 0;
+            for (int i = 0; i < _progress.Count; i++)
+                _progress[i].AllowProbe();
             BroadcastHeartbeat();
             ConfirmReads(); // the voters that a round waits for may have left
         }
@@ -106,24 +110,26 @@ public sealed partial class RaftCore
     /// <summary>Steps down if no quorum was heard from since the last check (dissertation 6.2). Returns false then.</summary>
     private bool CheckQuorum()
     {
-        if (JointQuorum.Count(Members, new Activity(this)) != ElectionResult.Won)
-        {
-            Trace(TransitionKind.QuorumLost);
-            BecomeFollower(_term, RaftId.None);
-            return false;
-        }
+        if (JointQuorum.Count(Members, new Activity(this)) == ElectionResult.Won)
+            return true;
+        Trace(TransitionKind.QuorumLost);
+        BecomeFollower(_term, RaftId.None);
+        return false;
+    }
 
+    /// <summary>Also without check-quorum: transfers of leadership and snapshots go only to members that answer.</summary>
+    private void EndActivityWindows()
+    {
         for (int i = 0; i < _progress.Count; i++)
         {
             CheckHealth(_progress[i]);
             _progress[i].EndActivityWindow();
         }
-
-        return true;
     }
 
     private void ResetElectionTimer()
     {
+        _hasRestartedCheck = false;
         _electionElapsed = 0;
         _heartbeatElapsed = 0;
         _electionTimeoutTicks = _config.ElectionTicksMin + (int)_rng.Next((uint)(_config.ElectionTicksMax - _config.ElectionTicksMin + 1));

@@ -44,6 +44,24 @@ public sealed class ClockStallTests
     }
 
     [Fact]
+    public void A_leader_that_stalls_again_and_again_still_aborts_a_transfer_to_a_dead_voter()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        cluster.Isolate(3);
+        leader.Core.TransferLeadership(new RaftId(3));
+
+        for (int stall = 0; stall < 5; stall++)
+        {
+            leader.Core.OnClockStall(6);
+            leader.Pump();
+            cluster.Tick(4);
+        }
+
+        Assert.Equal((true, RaftId.None), (leader.IsLeader, leader.Status.TransferTarget));
+    }
+
+    [Fact]
     public void After_a_clock_stall_a_leader_whose_quorum_responds_stays_leader()
     {
         var cluster = new TestCluster(3);

@@ -151,6 +151,30 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    public void Without_check_quorum_a_leader_still_steps_down_for_a_live_voter()
+    {
+        var cluster = new TestCluster(3, config => config with { CheckQuorum = false });
+        TestNode leader = cluster.Elect(1);
+        cluster.Isolate(2);
+        cluster.Tick(30);
+
+        Assert.True(leader.Core.StepDown());
+
+        Assert.Equal(new RaftId(3), leader.Status.TransferTarget);
+    }
+
+    [Fact]
+    public void Without_check_quorum_leadership_still_moves_to_the_voter_of_the_highest_priority()
+    {
+        TestCluster cluster = Preferring3(config => config with { CheckQuorum = false });
+        cluster.Elect(1);
+
+        cluster.Tick(60);
+
+        Assert.True(cluster[3].IsLeader);
+    }
+
+    [Fact]
     public void A_leader_that_resigns_lets_the_others_elect_one_although_its_log_is_longer()
     {
         var cluster = new TestCluster(3);

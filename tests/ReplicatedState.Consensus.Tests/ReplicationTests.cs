@@ -173,6 +173,28 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public void An_unanswered_probe_is_repeated_once_a_heartbeat_interval_however_many_reads_there_are()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        int probes = 0;
+        cluster.Drop = m => m.To.Value == 2 && !m.Entries.IsEmpty && ++probes > 0; // a slow lane of entries
+        leader.Core.ReportUnreachable(new RaftId(2));
+        leader.Propose("x");
+        cluster.Settle();
+
+        for (ulong read = 1; read <= 20; read++)
+        {
+            leader.RequestRead(new ReadContext(leader.Id, 7, read));
+            cluster.Settle();
+        }
+
+        Assert.Equal((20, 1), (leader.Reads.Count, probes));
+        cluster.Tick(leader.Config.HeartbeatTicks);
+        Assert.Equal(2, probes);
+    }
+
+    [Fact]
     public void The_window_of_appends_in_flight_is_bounded_and_reopens()
     {
         var cluster = new TestCluster(3, config => config with { InflightMessagesMax = 3 });

@@ -22,6 +22,44 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void The_reply_to_an_append_of_the_leaders_former_term_starts_no_snapshot()
+    {
+        var cluster = new TestCluster(3, config => config with { CheckQuorum = true });
+        TestNode leader = cluster.Elect(1);
+        leader.Propose("compacted");
+        cluster.Settle();
+        leader.Log.CompactTo(leader.AppliedIndex, cluster.Configuration, 1);
+        leader.Core.OnCompacted();
+        leader.Propose("delayed");
+        Message delayed = cluster.TakeMessages().Single(m => m.To.Value == 2);
+        leader.Core.Resign();
+        cluster.Drop = m => m.Kind == MessageKind.Append; // votes overtake entries, which have a lane of their own
+        cluster.Elect(1);
+
+        cluster.Heal();
+        cluster.Deliver(delayed);
+        cluster.Settle();
+        cluster.Tick(3);
+
+        Assert.Empty(leader.SnapshotNeeds);
+        Assert.Equal(["compacted", "delayed"], cluster[2].Applied);
+    }
+
+    [Fact]
+    public void A_follower_may_compact_its_old_log_while_a_received_snapshot_waits_to_replace_it()
+    {
+        (TestCluster cluster, TestNode leader) = ClusterWithLaggard();
+        TestNode follower = cluster[3];
+        Assert.True(follower.Core.OnSnapshotReceived(leader.Id, leader.Log.Snapshot));
+
+        follower.Log.CompactTo(follower.AppliedIndex, cluster.Configuration, 1);
+        follower.Core.OnCompacted();
+        follower.Pump();
+
+        Assert.Equal(leader.Log.Snapshot.Position, follower.Status.Last);
+    }
+
+    [Fact]
     public void A_snapshot_is_acknowledged_only_when_it_is_durable()
     {
         (TestCluster cluster, TestNode leader) = ClusterWithLaggard();

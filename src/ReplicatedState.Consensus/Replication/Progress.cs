@@ -7,6 +7,7 @@ namespace ReplicatedState.Consensus;
 internal sealed class Progress(RaftId id, CoreConfig config)
 {
     private bool _wasActiveBefore;
+    private bool _hasJustProbed;
 
     public RaftId Id { get; } = id;
 
@@ -86,7 +87,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         State = ProgressState.Probe;
         PendingSnapshot = 0;
         SentCommit = 0;
-        FlowPaused = false;
+        FlowPaused = _hasJustProbed = false;
         RecentlyActive = _wasActiveBefore = false;
         ConfirmedRound = 0;
         ReportedClock = default;
@@ -187,7 +188,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         }
         else if (entries > 0)
         {
-            FlowPaused = true;
+            FlowPaused = _hasJustProbed = true;
         }
 
         SentCommit = commit;
@@ -196,8 +197,14 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     /// <summary>Records the commit index that a heartbeat carried.</summary>
     public void HeartbeatSent(ulong commit) => SentCommit = commit;
 
-    /// <summary>Ends a pause. Any answer shows that messages arrive, so one more may be sent.</summary>
-    public void Resume() => FlowPaused = false;
+    /// <summary>
+    /// Ends a pause. Any answer shows that messages arrive, so one more may be sent. A probe is repeated at most once a heartbeat interval,
+    /// or each round of reads would put a copy of its entries on a slow link.
+    /// </summary>
+    public void Resume() => FlowPaused &= _hasJustProbed;
+
+    /// <summary>Begins the next heartbeat interval.</summary>
+    public void AllowProbe() => _hasJustProbed = false;
 
     /// <summary>Pauses until the member answers any message.</summary>
     public void AwaitAnswer() => FlowPaused = true;
@@ -209,7 +216,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 
     private void Enter(ProgressState state)
     {
-        FlowPaused = false;
+        FlowPaused = _hasJustProbed = false;
         PendingSnapshot = 0;
         State = state;
         Inflight.Clear();
