@@ -28,9 +28,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         ClockReading now = shard.Clock.Read();
         foreach (GroupReplica group in _groups)
             group.Parts.Core.Clock = now;
-        ReportStall(now);
-        foreach (ref readonly ShardMail mail in mails)
-            Handle(mail, now.MonotonicMs);
+        HandleAll(mails, now);
         if (isActorThread)
             TickIfDue(now.MonotonicMs);
         foreach (GroupReplica group in _touched)
@@ -61,6 +59,23 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
     {
         foreach (GroupReplica group in _groups)
             group.Abandon(why);
+    }
+
+    private void HandleAll(ReadOnlySpan<ShardMail> mails, in ClockReading now)
+    {
+        int taken = 0;
+        try
+        {
+            ReportStall(now);
+            while (taken < mails.Length)
+                Handle(mails[taken++], now.MonotonicMs);
+        }
+        finally
+        {
+            // After a failure, the rest has left the mailbox, where the stopping node would have found it.
+            foreach (ref readonly ShardMail mail in mails[taken..])
+                MailDelivery.Refuse(mail, "The node stops, because a shard has failed.");
+        }
     }
 
     private void Handle(in ShardMail mail, long nowMs)

@@ -52,6 +52,9 @@ internal readonly struct SnapshotMail
     /// <summary>DeleteOlder, Send: which snapshot.</summary>
     public LogPosition Position { get; init; }
 
+    /// <summary>Send: the lowest index of a snapshot that would do, if it is being sent already.</summary>
+    public ulong AtLeast { get; init; }
+
     /// <summary>Send: the receiver. Message: the sender.</summary>
     public RaftId Node { get; init; }
 

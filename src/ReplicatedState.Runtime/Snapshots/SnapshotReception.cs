@@ -42,6 +42,13 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
     }
 
+    /// <summary>Closes a group's partial file if the node has a newer snapshot: it has caught up by entries.</summary>
+    public void ForgetOlder(GroupId group, LogPosition than)
+    {
+        if (Find(group)?.Position.Index < than.Index)
+            Forget(group);
+    }
+
     /// <summary>Closes all files. Received bytes stay on the disk.</summary>
     public void Close()
     {
@@ -72,6 +79,14 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
 
         client.OnSnapshotOffered(offer.Position.Index);
+        if (running is not null && running.Receiver.Receives(offer.Position, offer.Bytes, offer.Sha256))
+        {
+            // Opening the file again would write all of it again, and the sender might give up meanwhile.
+            _incoming.Remove(running);
+            Begin(client, from, offer, running.Receiver);
+            return;
+        }
+
         Forget(offer.Group);
         if (FindPresent(offer) is { } present)
         {
@@ -93,6 +108,11 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
             return;
         }
 
+        Begin(client, from, offer, receiver);
+    }
+
+    private void Begin(ISnapshotClient client, RaftId from, in SnapshotMessage offer, SnapshotReceiver receiver)
+    {
         var incoming = new Incoming(offer.Group, from, offer.Transfer, offer.Term, offer.ChunkBytes, offer.Position, receiver);
         _incoming.Add(incoming);
         Continue(client, incoming, offer);

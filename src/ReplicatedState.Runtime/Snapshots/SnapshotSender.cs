@@ -34,13 +34,13 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
 
     /// <summary>
     /// Sends a group's snapshot to a follower when its turn comes. It replaces an older snapshot of the group that is being sent to that
-    /// follower.
+    /// follower, unless that one reaches <paramref name="atLeast"/>.
     /// </summary>
-    public void Begin(ISnapshotClient client, RaftId to, LogPosition position)
+    public void Begin(ISnapshotClient client, RaftId to, LogPosition position, ulong atLeast)
     {
         if (Find(client.Id, to) is { } running)
         {
-            if (running.Position == position && running.Term == client.Status.Term)
+            if (running.Position.Index >= atLeast && running.Term == client.Status.Term)
                 return;
             Remove(running);
         }
@@ -116,6 +116,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             return;
         }
 
+        nowMs = node.Clock.MonotonicMs; // checking a large file takes long
         var transfer = new OutgoingTransfer(++_number, group.Term, request.Client, request.To, snapshot, files.OpenFile(snapshot))
         {
             ProgressAtMs = nowMs,
@@ -184,7 +185,8 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         {
             // This is the answer to an offer. It says where to continue, which may be before what was sent already.
             transfer.IsAccepted = true;
-            transfer.ProgressAtMs = nowMs;
+            if (bytes != transfer.Acknowledged)
+                transfer.ProgressAtMs = nowMs; // offers may pass where chunks don't
             transfer.Acknowledged = transfer.Sent = bytes;
         }
         else if (bytes > transfer.Acknowledged)

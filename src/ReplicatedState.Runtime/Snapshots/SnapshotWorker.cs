@@ -66,8 +66,18 @@ internal sealed class SnapshotWorker : IActor
         Post(new SnapshotMail { Kind = SnapshotMailKind.Save, Client = client, Header = header, Buffer = buffer, Hash = hash });
 
     /// <summary>Sends a snapshot to a follower. The shard gets mail when the transfer has ended.</summary>
-    public void Send(ISnapshotClient client, RaftId to, SnapshotMeta snapshot) =>
-        Post(new SnapshotMail { Kind = SnapshotMailKind.Send, Client = client, Node = to, Position = snapshot.Position });
+    /// <param name="client">The group's replica.</param>
+    /// <param name="to">The follower.</param>
+    /// <param name="snapshot">The newest snapshot.</param>
+    /// <param name="atLeast">A running transfer goes on if its snapshot reaches this index; null if only the newest will do.</param>
+    public void Send(ISnapshotClient client, RaftId to, SnapshotMeta snapshot, ulong? atLeast = null) => Post(new SnapshotMail
+    {
+        Kind = SnapshotMailKind.Send,
+        Client = client,
+        Node = to,
+        Position = snapshot.Position,
+        AtLeast = atLeast ?? snapshot.Index,
+    });
 
     /// <summary>Removes the files of snapshots below a position.</summary>
     public void DeleteOlder(GroupId group, LogPosition than) =>
@@ -128,9 +138,10 @@ internal sealed class SnapshotWorker : IActor
                 Write(mail.Client!, mail.Header!, mail.Buffer!, mail.Hash);
                 break;
             case SnapshotMailKind.Send:
-                _sender.Begin(mail.Client!, mail.Node, mail.Position);
+                _sender.Begin(mail.Client!, mail.Node, mail.Position, mail.AtLeast);
                 break;
             case SnapshotMailKind.DeleteOlder:
+                _reception.ForgetOlder(mail.Group, mail.Position);
                 _files.DeleteOlder(mail.Group, mail.Position);
                 break;
             case SnapshotMailKind.Keep:

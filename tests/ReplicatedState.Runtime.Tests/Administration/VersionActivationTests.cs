@@ -28,6 +28,7 @@ public sealed class VersionActivationTests
         TestCall early = cluster.Leader.Command(VersionedTally<Second>.Count());
         cluster.RunUntil(() => early.IsComplete);
         Assert.Equal(ReplyStatus.UnknownCommand, early.Status);
+        Assert.Equal(before.Index, cluster.Leader.Inspect().LastIndex);
         Order(cluster, AdministrationStatus.Done, "Version 2");
         TestCall after = Run(cluster, Tally.Describe());
         Assert.Equal(1, Run(cluster, VersionedTally<Second>.Count()).Number);

@@ -158,6 +158,22 @@ public sealed class SnapshotConfirmationTests : IDisposable
         cluster.RunUntil(() => quarantined.Group() is { Quarantine: null, SnapshotsInstalled: 1 }, withinMs: 3_000);
     }
 
+    [Fact]
+    public void A_quarantined_replica_is_reinstalled_although_the_leader_takes_snapshots_faster_than_it_sends_one()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, Raft);
+        cluster.Network.TransmissionUs = static (lane, _) => lane == Transport.Lane.Snapshot ? 400_000 : 0;
+        DivergingTally.Divergence = 1;
+        Add(cluster, 1);
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        DivergingTally.Divergence = 0;
+
+        for (int round = 0; round < 50; round++)
+            Add(cluster, 2 * Threshold);
+
+        Assert.Equal((null, 1L), (diverging.Group()!.Quarantine, diverging.Group()!.SnapshotsInstalled));
+    }
+
     /// <summary>A leader commits with a follower in quarantine, which reports no hashes. The third voter is down.</summary>
     private static TestCluster StartWithoutWitness(RaftOptions raft, out TestNode quarantined)
     {

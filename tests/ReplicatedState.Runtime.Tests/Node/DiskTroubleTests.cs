@@ -76,6 +76,30 @@ public sealed class DiskTroubleTests
     }
 
     [Fact]
+    public void Calls_that_wait_behind_a_failed_read_of_the_log_are_refused()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        TestCall first = node.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => first.IsComplete);
+        node.Kill();
+        node.Actors.Hold(name => name == "log fetcher" && node.Group() is not null);
+        node.Start();
+        cluster.RunUntil(() => node.Group() is not null);
+        cluster.RunFor(100);
+
+        node.Store.FailsOnRead = true;
+        node.Actors.Release();
+        node.Actors.Hold(static name => name != "log fetcher");
+        cluster.RunUntil(() => node.Store.FailedReads > 0);
+        TestCall behind = node.Command(Tally.Add("a", 1));
+        node.Actors.Release();
+        cluster.RunUntil(() => behind.IsComplete, withinMs: 1000);
+
+        Assert.Equal(ReplyStatus.NodeStopped, behind.Status);
+    }
+
+    [Fact]
     public void A_restart_syncs_the_identity_that_an_earlier_run_failed_to_sync()
     {
         var cluster = new TestCluster(1);

@@ -126,6 +126,58 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void A_transfer_begins_although_the_leader_checks_its_file_for_longer_than_it_waits_for_progress()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler, raft: Raft with { CheckQuorum = false });
+        TestNode leader = cluster.Leader;
+        int opened = 0;
+        leader.OnOpeningFile = path =>
+        {
+            if (path.EndsWith(".snap", StringComparison.Ordinal) && opened++ == 0)
+                cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 31_000_000);
+        };
+
+        straggler.Start();
+        CatchUp(cluster, straggler);
+
+        Assert.Equal(0, leader.Log.Count("no progress"));
+    }
+
+    /// <summary>Opening a partial file writes it again, which may take longer than the leader waits for an answer.</summary>
+    [Fact]
+    public void A_transfer_whose_chunks_are_lost_is_given_up_and_the_next_one_continues_in_the_open_file()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => ChunksOf(observer) >= 12);
+        int reopened = 0;
+        straggler.OnOpeningFile = path => reopened += path.EndsWith(".part", StringComparison.Ordinal) ? 1 : 0;
+
+        observer.Fate = message => message.Kind == SnapshotMessageKind.Chunk ? FrameFate.Lost : FrameFate.Arrives;
+        cluster.RunFor(40_000);
+
+        Assert.Equal((1, 0), (cluster.Leader.Log.Count("no progress"), reopened));
+        observer.Fate = _ => FrameFate.Arrives;
+        CatchUp(cluster, straggler);
+    }
+
+    [Fact]
+    public void A_partial_file_is_deleted_once_the_node_has_a_newer_snapshot()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        Write(cluster, 5);
+        var files = new SnapshotStore(node.Disk, "/data/snap");
+        files.Receive(node.Group()!.Group, new LogPosition(2, 1), sizeBytes: 100, [.. new byte[32]]).Dispose();
+
+        node.Carry(Runtime.Node.GroupOperationKind.Snapshot);
+        cluster.RunFor(200);
+
+        Assert.EndsWith(".snap", Assert.Single(node.Disk.ListFiles($"/data/snap/{node.Group()!.Group}")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_new_leader_sends_its_own_snapshot_and_chunks_of_the_old_leader_are_ignored()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);

@@ -79,9 +79,16 @@ internal sealed class Proposals(
             RefuseLongCommands();
         }
 
-        for (int from = 0, count; from < _arrived.Count; from += count)
-            ProposeBatch(from, count = BatchLength(from));
-        _arrived.Clear();
+        int from = 0;
+        try
+        {
+            for (int count; from < _arrived.Count; from += count)
+                ProposeBatch(from, count = BatchLength(from));
+        }
+        finally
+        {
+            _arrived.RemoveRange(0, from); // if a later batch fails, the stopping node must not end these calls twice
+        }
     }
 
     /// <summary>Refuses the calls that weren't proposed yet.</summary>
@@ -130,39 +137,22 @@ internal sealed class Proposals(
     private void RefuseCommandsAhead()
     {
         int version = versions.InEffect.Machine;
-        if (IsAnyAhead(version))
-            RefuseCommandsAhead(version);
-    }
-
-    private void RefuseCommandsAhead(int version)
-    {
-        int ordered = versions.Ordered;
-        foreach (NodeRequest request in _arrived)
+        int kept = 0;
+        for (int at = 0; at < _arrived.Count; at++)
         {
-            if (!IsAhead(request, version))
-                continue;
-            if (request.Since <= ordered)
+            // A refused call is back in its pool, and must not be read again.
+            NodeRequest request = _arrived[at];
+            if (request.Kind != RequestKind.Command || request.Since <= version)
+                _arrived[kept++] = request;
+            else if (request.Since <= versions.Ordered)
                 completions.Refuse(
-                    request, ReplyStatus.Overloaded, $"Version {ordered} of the machine '{group.Machine}' is being activated.");
+                    request, ReplyStatus.Overloaded, $"Version {versions.Ordered} of the machine '{group.Machine}' is being activated.");
             else
                 completions.Refuse(request, ReplyStatus.UnknownCommand, NotInEffect(request.Since, version));
         }
 
-        _arrived.RemoveAll(request => IsAhead(request, version));
+        _arrived.RemoveRange(kept, _arrived.Count - kept);
     }
-
-    private bool IsAnyAhead(int version)
-    {
-        foreach (NodeRequest request in _arrived)
-        {
-            if (IsAhead(request, version))
-                return true;
-        }
-
-        return false;
-    }
-
-    private static bool IsAhead(NodeRequest request, int version) => request.Kind == RequestKind.Command && request.Since > version;
 
     private string NotInEffect(int since, int version) =>
         $"The command, or an argument of it, came with version {since} of the machine '{group.Machine}', "

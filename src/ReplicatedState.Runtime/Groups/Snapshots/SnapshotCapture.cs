@@ -224,7 +224,7 @@ internal sealed class SnapshotCapture(
     public void Provide(RaftId member, ulong atLeast)
     {
         if (log.Snapshot.Index >= atLeast)
-            files.Send(mail, member, log.Snapshot);
+            files.Send(mail, member, log.Snapshot, atLeast);
         else if (_saved is not null)
             _providedByMs = Math.Min(_providedByMs, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
         else if (machine.Applied >= atLeast)

@@ -41,6 +41,10 @@ public sealed class SnapshotReceiver : IDisposable
     /// <summary>The offset of the next piece: the number of bytes that have arrived so far, including earlier attempts.</summary>
     public long ReceivedBytes { get; private set; }
 
+    /// <summary>Whether this is the announced file.</summary>
+    internal bool Receives(LogPosition position, long sizeBytes, ImmutableArray<byte> sha256) =>
+        position == _position && sizeBytes == SizeBytes && sha256.SequenceEqual(_sha256);
+
     /// <summary>
     /// Adds a piece. A piece that was received before, or that leaves a gap, changes nothing: the sender continues at
     /// <see cref="ReceivedBytes"/>.

@@ -123,9 +123,9 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         return file;
     }
 
-    /// <summary>Removes the snapshots below a position. Call it when the metadata of the snapshot there is durable.</summary>
-    public void DeleteOlder(GroupId group, LogPosition than) =>
-        Delete(group, [.. Files(group).Where(file => file.Position.Index < than.Index).Select(file => file.Path)]);
+    /// <summary>Removes the snapshots below a position, also partly received ones. Call it when the one there is recorded.</summary>
+    public void DeleteOlder(GroupId group, LogPosition than) => Delete(
+        group, [.. Files(group).Concat(Files(group, PartSuffix)).Where(file => file.Position.Index < than.Index).Select(file => file.Path)]);
 
     /// <summary>
     /// Deletes the files that a crash left unfinished, and those above the snapshot that the log knows of. The sync of their directory may
@@ -163,13 +163,13 @@ public sealed class SnapshotStore(IDisk disk, string directory)
                 + "the file was renamed or moved. Put it back, or delete it.");
     }
 
-    private IEnumerable<(LogPosition Position, string Path)> Files(GroupId group)
+    private IEnumerable<(LogPosition Position, string Path)> Files(GroupId group, string suffix = SnapshotSuffix)
     {
         foreach (string name in disk.ListFiles(DirectoryOf(group)))
         {
-            string stem = Path.GetFileNameWithoutExtension(name);
+            string stem = suffix == PartSuffix ? name.Split('.')[0] : Path.GetFileNameWithoutExtension(name);
             int dash = stem.IndexOf('-', StringComparison.Ordinal);
-            if (name.EndsWith(SnapshotSuffix, StringComparison.Ordinal)
+            if (name.EndsWith(suffix, StringComparison.Ordinal)
                 && dash > 0
                 && ulong.TryParse(stem.AsSpan(0, dash), NumberStyles.None, CultureInfo.InvariantCulture, out ulong term)
                 && ulong.TryParse(stem.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ulong index))

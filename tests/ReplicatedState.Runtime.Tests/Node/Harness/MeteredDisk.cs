@@ -3,9 +3,13 @@ using ReplicatedState.Runtime.Storage;
 namespace ReplicatedState.Runtime.Tests.Node.Harness;
 
 /// <summary>A disk whose free and total space the test chooses.</summary>
-internal sealed class MeteredDisk(IDisk inner, Space space) : IDisk
+internal sealed class MeteredDisk(IDisk inner, Space space, Action<string> onOpen) : IDisk
 {
-    public IStorageFile Open(string path, FileOpenMode mode) => inner.Open(path, mode);
+    public IStorageFile Open(string path, FileOpenMode mode)
+    {
+        onOpen(path);
+        return inner.Open(path, mode);
+    }
 
     public bool FileExists(string path) => inner.FileExists(path);
 

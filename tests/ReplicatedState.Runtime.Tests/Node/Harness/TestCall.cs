@@ -51,5 +51,8 @@ internal sealed class TestCall : NodeRequest
         Index = reply.Index;
         NextCursor = reply.Cursor;
         Assert.Equal(1, ++Completions);
+
+        // Real calls are pooled: another thread may fill this one at once, so the node must not read it again.
+        (Since, Session, Sequence, DeadlineMs) = (0, 0, 0, long.MaxValue);
     }
 }

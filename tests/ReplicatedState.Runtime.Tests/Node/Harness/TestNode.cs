@@ -45,6 +45,8 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
 
     public Action? OnOpeningStore { get; set; }
 
+    public Action<string>? OnOpeningFile { get; set; }
+
     public IReadOnlyList<MachineRegistration> Machines { get; set; } = cluster.Machines;
 
     public ReplicatedNode? Running { get; private set; }
@@ -60,7 +62,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
                     OnOpeningStore?.Invoke();
                     return Store;
                 },
-                Disk = new MeteredDisk(Disk, Space),
+                Disk = new MeteredDisk(Disk, Space, path => OnOpeningFile?.Invoke(path)),
                 Transport = Transport = new CountingTransport(cluster.Network.CreateTransport(Address)),
                 Scheduler = Measuring ?? (IScheduler)Actors,
                 Clock = new SkewedClock(cluster.Clock, this),
