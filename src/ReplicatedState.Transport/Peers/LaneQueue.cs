@@ -18,6 +18,7 @@ internal sealed class LaneQueue(TransportSettings options)
     private int _messageSizeTarget;
     private bool _open;
     private bool _isPaused;
+    private bool _isFull;
 
     /// <summary>
     /// Starts to accept frames. They are combined into messages that the peer accepts; a frame that is larger by itself gets its own
@@ -66,8 +67,10 @@ internal sealed class LaneQueue(TransportSettings options)
     {
         lock (_gate)
         {
-            // A frame that exceeds the limit by itself is accepted if no other frame waits.
-            if (!_open || (_queuedBytes > 0 && _queuedBytes + frame.Length > options.LaneQueueBytesMax))
+            // A frame that exceeds the limit by itself is accepted if no other frame waits. After a refusal, a leader sends all its
+            // unacknowledged entries again. So the queue empties first, or it would fill with copies of the frames that it holds.
+            _isFull = _queuedBytes > 0 && (_isFull || _queuedBytes + frame.Length > options.LaneQueueBytesMax);
+            if (!_open || _isFull)
             {
                 frame.Dispose();
                 return false;
