@@ -81,7 +81,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
                 Caller = _caller,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
-                Timeout = Min(Environment.Options.AttemptTimeout, Remaining),
+                Timeout = AttemptTimeout,
             },
             cancellationToken);
     }
@@ -118,6 +118,12 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         route.LeaderWait.End();
     }
 
-    private async ValueTask TakeSlotAsync(CancellationToken cancellationToken) =>
+    private async ValueTask TakeSlotAsync(CancellationToken cancellationToken)
+    {
         _slot = await route.Sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
+
+        // The opening of a session is shared, and has a lifetime of its own.
+        if (Remaining <= TimeSpan.Zero)
+            throw Expire();
+    }
 }

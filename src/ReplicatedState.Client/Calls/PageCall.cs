@@ -21,7 +21,7 @@ internal sealed class PageCall(CallEnvironment environment, IClientEndpoint node
             Kind = ClientCallKind.Page,
             Cursor = cursor,
             Page = page,
-            Timeout = Remaining,
+            Timeout = AttemptTimeout,
         },
         cancellationToken);
 

@@ -61,7 +61,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
-        TimeSpan remaining = WasSent ? Remaining : Lifetime; // the first attempt follows at once, and needn't read the clock
+        // The first attempt follows at once, and needn't read the clock.
+        TimeSpan timeout = WasSent ? AttemptTimeout : Min(Environment.Options.AttemptTimeout, Lifetime);
         WasSent = true;
         ValueTask<EndpointReply> reply = endpoint.SendAsync(
             new ClientRequest
@@ -72,7 +73,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
                 InPages = InPages,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
-                Timeout = Min(Environment.Options.AttemptTimeout, remaining),
+                Timeout = timeout,
             },
             InPages && !cancellationToken.IsCancellationRequested ? CancellationToken.None : cancellationToken);
         return InPages ? RemoteResult.AwaitFirstPageAsync(Environment, endpoint, reply.AsTask(), cancellationToken) : reply;

@@ -14,7 +14,7 @@ internal sealed class SessionCall(CallEnvironment environment, MachineRoute rout
             Kind = kind,
             Machine = route.Machine,
             Session = session,
-            Timeout = Environment.Options.AttemptTimeout < Remaining ? Environment.Options.AttemptTimeout : Remaining,
+            Timeout = AttemptTimeout,
         },
         cancellationToken);
 

@@ -50,7 +50,7 @@ internal sealed class WatchCall : RetriedCall
             Kind = ClientCallKind.Watch,
             Machine = _route.Machine,
             Payload = _request.Written,
-            Timeout = Environment.Options.AttemptTimeout < Remaining ? Environment.Options.AttemptTimeout : Remaining,
+            Timeout = AttemptTimeout,
         },
         cancellationToken);
 

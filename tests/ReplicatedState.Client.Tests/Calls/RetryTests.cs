@@ -17,6 +17,24 @@ public sealed class RetryTests
         Assert.Equal(["a:1", "b:1", "b:1"], cluster.Log.Select(sent => sent.Address));
     }
 
+    [Fact]
+    public async Task A_command_is_not_sent_if_its_time_has_passed_while_its_session_opened()
+    {
+        var opened = new TaskCompletionSource<EndpointReply>();
+        var cluster = new ScriptedCluster(sent => sent.Kind == ClientCallKind.OpenSession ? opened.Task : Task.FromResult(Reply.Ok()))
+        {
+            OpensSessions = false,
+        };
+        await using var client = new TestClient(cluster, options => options.SessionTtl = TimeSpan.FromMinutes(10));
+        Task<string> command = client.CommandAsync("x");
+
+        client.Time.Advance(TimeSpan.FromMinutes(6));
+        opened.SetResult(Reply.Ok(index: 7));
+
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => command);
+        Assert.Empty(cluster.Commands);
+    }
+
     [Theory]
     [InlineData(ReplyStatus.NoLeader)]
     [InlineData(ReplyStatus.Overloaded)]
