@@ -35,7 +35,7 @@ internal sealed class Administrator(
     private readonly List<OpenOrder> _arrived = [];
     private readonly List<(RaftId From, AdministrationMessage Answer)> _answers = [];
     private readonly List<OpenOrder> _open = [];
-    private readonly MembershipOrders _membership = new(node, view, replicas, peers, handshake.Heard, groups);
+    private readonly MembershipOrders _membership = new(node, view, peers, handshake.Heard, groups);
     private readonly LeadershipOrders _leadership = new(node, view, supervisor);
     private readonly SnapshotOrders _snapshots = new(node);
     private readonly StateOrders _states = new(node, supervisor);

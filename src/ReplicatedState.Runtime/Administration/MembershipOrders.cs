@@ -16,9 +16,12 @@ namespace ReplicatedState.Runtime.Administration;
 /// until the groups have followed the one before.
 /// </remarks>
 internal sealed class MembershipOrders(
-    NodeContext node, ClusterView view, GroupDirectory replicas, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups)
+    NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups)
 {
     private const int RepeatAfterMs = 1000;
+
+    /// <summary>The records that the last proposed change was checked against, and until when its entry may still be on its way.</summary>
+    private (ulong MembershipIndex, long UntilMs) _proposed;
 
     /// <summary>Advances an order; returns the outcome once it has ended.</summary>
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica system, long nowMs)
@@ -60,7 +63,7 @@ internal sealed class MembershipOrders(
                 AdministrationRefusal.MemberExists, $"The cluster has a member '{name}' with the id {member.Id}.");
         }
 
-        if (MustWait(open, cluster))
+        if (MustWait(open, system, cluster, nowMs))
             return null;
         if (NewcomerNamed(cluster, name) is not { } greeting)
         {
@@ -75,7 +78,7 @@ internal sealed class MembershipOrders(
                 + "Correct the request, or the node's bind_port, advertise_addr or advertise_port.");
         Member added = Founding.Describe(greeting) with { Standing = open.Order.AsLearner ? MemberStanding.Learner : MemberStanding.Voter };
         _ = cluster.Add(added, index: 0, groups.Level);
-        Propose(open, system, new AddMember(added), nowMs);
+        Propose(open, system, cluster, new AddMember(added), nowMs);
         return null;
     }
 
@@ -96,8 +99,8 @@ internal sealed class MembershipOrders(
             return groups.HaveAllArrived(cluster) ? AdministrationOutcome.Done($"'{name}' has left.", cluster.MembershipIndex) : null;
         }
 
-        // A member that doesn't vote in any group yet can be removed at any time.
-        if (VotesAnywhere(cluster, member.Id) && MustWait(open, cluster))
+        // A learner, or a member that is still being added, can be removed at any time.
+        if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs))
             return null;
         _ = cluster.Remove(member.Id, index: 0);
         if (!open.Order.Force && !open.IsProposed && WhyAtRisk(cluster, member) is { } risk)
@@ -116,7 +119,7 @@ internal sealed class MembershipOrders(
             return null;
         }
 
-        Propose(open, system, new RemoveMember(member.Id), nowMs);
+        Propose(open, system, cluster, new RemoveMember(member.Id), nowMs);
         return null;
     }
 
@@ -127,10 +130,10 @@ internal sealed class MembershipOrders(
             return Unknown(name);
         if (member.Standing == MemberStanding.Voter)
             return DoneWhenReached(cluster, $"'{name}' is a voter.");
-        if (MustWait(open, cluster))
+        if (MustWait(open, system, cluster, nowMs))
             return null;
         _ = cluster.Promote(member.Id, index: 0);
-        Propose(open, system, new PromoteMember(member.Id), nowMs);
+        Propose(open, system, cluster, new PromoteMember(member.Id), nowMs);
         return null;
     }
 
@@ -143,6 +146,8 @@ internal sealed class MembershipOrders(
         {
             // It isn't enough that the order was begun on another node: without having seen the new directory, this node can't tell whether
             // the recorded id is the old or the new one.
+            if (Answers(member) && cluster.Members.Values.Any(old => old.Name == name && old.Id != member.Id))
+                (open.Readmitted, open.IsBegun) = (member.Id, true); // its former id is still leaving
             if (open.Readmitted == member.Id)
                 return DoneWhenReached(cluster, $"'{name}' is readmitted with the id {member.Id}.");
             if (open.SettledAtMs == 0)
@@ -168,36 +173,41 @@ internal sealed class MembershipOrders(
             return null;
         }
 
-        // If the directory was wiped again before its id voted in any group, the groups can't complete the earlier change, so it isn't
+        // If the directory was wiped again before its id voted in every group, the groups can't complete the earlier change, so it isn't
         // waited for.
         bool isAbandoned = greetings.IsWipedThere(name)
             && peers.Find(member.Id) is not { IsConnected: true }
-            && !VotesAnywhere(cluster, member.Id);
-        if (!isAbandoned && MustWait(open, cluster))
+            && !HasArrivedAsVoter(system, member.Id);
+        if (!isAbandoned && MustWait(open, system, cluster, nowMs))
             return null;
         Member readmitted = Founding.Describe(greeting) with { Labels = member.Labels };
         _ = cluster.Replace(member.Id, readmitted, index: 0, groups.Level);
         open.Readmitted = readmitted.Id;
-        Propose(open, system, new ReplaceMember(member.Id, readmitted), nowMs);
+        Propose(open, system, cluster, new ReplaceMember(member.Id, readmitted), nowMs);
         return null;
     }
 
     private bool Answers(Member member) => member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true };
 
-    private static void Propose<TCommand>(OpenOrder open, GroupReplica system, TCommand command, long nowMs)
+    private void Propose<TCommand>(OpenOrder open, GroupReplica system, SystemState cluster, TCommand command, long nowMs)
         where TCommand : ISystemCommand<TCommand>
     {
         if (nowMs < open.RepeatAtMs)
             return;
         open.IsBegun = open.IsProposed = true;
         open.RepeatAtMs = nowMs + RepeatAfterMs;
+        _proposed = (cluster.MembershipIndex, nowMs + (2 * RepeatAfterMs));
         system.Shard.Post(ShardMail.Propose(system, Founding.Encode(command)));
     }
 
-    /// <summary>True if the groups still follow an earlier change.</summary>
-    private bool MustWait(OpenOrder open, SystemState cluster)
+    /// <summary>True if the groups still follow an earlier change, or the records don't show it yet.</summary>
+    private bool MustWait(OpenOrder open, GroupReplica system, SystemState cluster, long nowMs)
     {
-        if (open.IsProposed || IsReached(cluster))
+        GroupStatus status = system.Status;
+        bool areRecordsCurrent = status.Applied == status.LastIndex
+            && ReferenceEquals(cluster, view.State)
+            && (cluster.MembershipIndex != _proposed.MembershipIndex || nowMs >= _proposed.UntilMs);
+        if (open.IsProposed || (areRecordsCurrent && IsReached(cluster)))
             return false;
         open.Obstacle = AdministrationOutcome.Refuse(
             AdministrationRefusal.ChangeInProgress, "The groups still follow an earlier change of the cluster's members.");
@@ -218,18 +228,10 @@ internal sealed class MembershipOrders(
         return groups.HaveAllArrived(cluster);
     }
 
-    private bool VotesAnywhere(SystemState cluster, RaftId id)
-    {
-        if (replicas.Find(GroupId.System) is not { } system || system.Status.Configuration.IsVoter(id))
-            return true;
-        foreach (ClusterGroup group in cluster.Groups.Values)
-        {
-            if (replicas.Find(group.Id) is not { } replica || replica.Status.Configuration.IsVoter(id))
-                return true;
-        }
-
-        return false;
-    }
+    /// <summary>
+    /// The system group is the last to promote a member. Until then its addition is the change under way, which never ends if it is lost.
+    /// </summary>
+    private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
 
     private string? WhyAtRisk(SystemState cluster, Member leaving)
     {
@@ -252,19 +254,12 @@ internal sealed class MembershipOrders(
                 + "so no change could be committed.";
     }
 
-    private Greeting? NewcomerNamed(SystemState cluster, string name)
-    {
-        foreach (Greeting greeting in greetings.Latest)
-        {
-            if (greeting.Name == name
-                && greeting.Cluster is null
-                && !cluster.Members.ContainsKey(greeting.Node)
-                && !cluster.Removed.Contains(greeting.Node))
-                return greeting;
-        }
-
-        return null;
-    }
+    private Greeting? NewcomerNamed(SystemState cluster, string name) =>
+        greetings.NewcomerNamed(name) is { } greeting
+        && !cluster.Members.ContainsKey(greeting.Node)
+        && !cluster.Removed.Contains(greeting.Node)
+            ? greeting
+            : null;
 
     private static AdministrationOutcome NotSeen(string name) => AdministrationOutcome.Refuse(
         AdministrationRefusal.NodeNotSeen,

@@ -191,6 +191,10 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         LeaderPairing.OnOpened(directory, opened);
         services.Node.Log.GroupStarted(opened.Id, description.Name, shard.Name, opened.Status.Applied);
         Touch(opened);
+
+        // A retirement that another shard applied meanwhile found no group to end.
+        if (services.View.State.IsRetired(opened.Id))
+            EndGroup(opened);
     }
 
     private void EndGroup(GroupReplica group)

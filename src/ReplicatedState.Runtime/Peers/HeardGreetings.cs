@@ -16,6 +16,7 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     private readonly Dictionary<RaftId, string> _movedTo = [];
     private readonly SortedDictionary<RaftId, NodePlace> _hearsay = [];
     private readonly Dictionary<string, (Greeting Greeting, long AtMs)> _wiped = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RaftId> _newcomers = new(StringComparer.Ordinal);
     private int _changes;
 
     /// <summary>A counter that changes with every greeting that is remembered.</summary>
@@ -77,6 +78,13 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         return members;
     }
 
+    /// <summary>The last node that connected under a name without a cluster. Earlier ids may be of its former directories.</summary>
+    public Greeting? NewcomerNamed(string name)
+    {
+        lock (_gate)
+            return _newcomers.TryGetValue(name, out RaftId id) && _heard[id] is { Cluster: null } last && last.Name == name ? last : null;
+    }
+
     /// <summary>
     /// The last node that connected under a member's name with another id, and was refused for it; null if there was none.
     /// </summary>
@@ -110,6 +118,8 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         lock (_gate)
         {
             _heard[other.Node] = other;
+            if (other.Cluster is null)
+                _newcomers[other.Name] = other.Node;
             _movedTo.Remove(other.Node);
             _wiped.Remove(other.Name); // the refused node of that name is gone
             foreach (NodePlace third in other.Others)

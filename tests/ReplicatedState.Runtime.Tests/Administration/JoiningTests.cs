@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 using static ReplicatedState.Runtime.Tests.Administration.MembershipSteps;
 
 namespace ReplicatedState.Runtime.Tests.Administration;
@@ -133,6 +134,75 @@ public sealed class JoiningTests
         Done(cluster, cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name));
         cluster.AssertReplicasBecomeEqual();
         Assert.Equal(3, cluster.Leader.Running!.Status.Members.Count);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_newcomer_that_is_lost_while_it_votes_in_only_one_group_can_be_removed_or_readmitted(bool isReadmitted)
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: TicketCalls.Machines<Tickets>("other"));
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 1_000);
+        cluster.RunUntil(() => cluster.Leader.Inspect().Configuration.Voters.Length == 4);
+        newcomer.Kill();
+        cluster.RunFor(3_000);
+        Assert.Equal((4, 3), (VotersOf(cluster, TestCluster.Machine), VotersOf(cluster, SystemMachine.MachineName)));
+
+        if (isReadmitted)
+        {
+            newcomer.Wipe();
+            newcomer.Start();
+        }
+
+        AdministrationAction action = isReadmitted ? AdministrationAction.ReplaceMember : AdministrationAction.RemoveMember;
+        Done(cluster, cluster.Leader.Administer(action, newcomer.Name));
+
+        string[] groups = [TestCluster.Machine, "other", SystemMachine.MachineName];
+        Assert.All(groups, group => Assert.Equal(isReadmitted ? 4 : 3, VotersOf(cluster, group)));
+    }
+
+    [Fact]
+    public void A_newcomer_that_was_started_with_other_directories_before_is_added_with_its_latest_id()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode newcomer = cluster.AddNewcomer();
+        var ids = new List<RaftId>();
+        while (ids.Count == 0 || ids[^1] == ids.Min())
+        {
+            if (ids.Count > 0)
+                newcomer.Kill();
+            newcomer.Wipe();
+            newcomer.Start();
+            cluster.RunFor(1_000);
+            ids.Add(newcomer.Running!.Status.Identity!.RaftId);
+        }
+
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+
+        Assert.Contains(ids[^1], cluster.Leader.Group()!.CommittedConfiguration.Voters);
+    }
+
+    [Fact]
+    public void A_repeated_readmission_joins_the_one_that_is_under_way()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode wiped = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        wiped.Kill();
+        wiped.Wipe();
+        wiped.Start();
+        wiped.Actors.Hold(static name => name == "storage");
+        TestNode.Order first = cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name, timeoutMs: 5_000);
+        cluster.RunUntil(() => first.Outcome is not null);
+        Assert.Equal(AdministrationStatus.OutcomeUnknown, first.Outcome!.Status);
+
+        TestNode.Order again = cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name);
+        cluster.RunFor(3_000);
+        Assert.Null(again.Outcome);
+
+        wiped.Actors.Release();
+        Done(cluster, again);
     }
 
     [Fact]

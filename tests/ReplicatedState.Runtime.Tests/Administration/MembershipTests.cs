@@ -157,6 +157,24 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void Of_two_removals_at_once_that_together_would_leave_no_reachable_majority_one_is_refused()
+    {
+        TestCluster cluster = TestCluster.Formed(4);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        Done(cluster, leader.Administer(AdministrationAction.TransferLeadership, leader.Name));
+        TestNode[] others = [.. cluster.Nodes.Where(node => node != leader)];
+        others[2].Kill();
+        cluster.RunFor(1_000);
+
+        TestNode.Order[] orders = [.. others[..2].Select(node => leader.Administer(AdministrationAction.RemoveMember, node.Name))];
+        cluster.RunUntil(() => orders.All(static order => order.Outcome is not null));
+
+        Assert.Single(orders, static order => order.Outcome!.Status == AdministrationStatus.Done);
+        Assert.Single(orders, static order => order.Outcome!.Reason == AdministrationRefusal.QuorumAtRisk);
+        Add(cluster, "a", 1);
+    }
+
+    [Fact]
     public void A_membership_change_that_a_crashed_leader_began_is_finished_by_the_next_one()
     {
         TestCluster cluster = TestCluster.Formed(5);

@@ -1,5 +1,6 @@
 using MessagePack;
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -34,6 +35,24 @@ public sealed class RetirementTests
         cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group(Added) is { HaltReason: null, LeaderName: not null }));
         AssertTotal(cluster, Added, 0);
         AssertTotal(cluster, TestCluster.Machine, 1);
+    }
+
+    /// <summary>At a restart, one shard may still open the group while another applies its retirement.</summary>
+    [Fact]
+    public void A_group_that_opens_after_its_retirement_does_not_run()
+    {
+        TestCluster cluster = WithAddedMachine();
+        Do(cluster, AdministrationAction.ActivateBehaviorLevel, AdministrationStatus.Done, version: BehaviorLevels.Newest);
+        Deploy(cluster, First);
+        TestNode node = cluster.Nodes[0];
+        GroupReplica replica = node.Running!.RunningParts.Groups.Find(Added)!;
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+        cluster.RunFor(1_000);
+
+        replica.Shard.Post(ShardMail.StartGroup(replica.Description));
+        cluster.RunFor(1_000);
+
+        Assert.Null(node.Group(Added));
     }
 
     [Fact]
