@@ -97,7 +97,10 @@ internal sealed class BackupBuilder(
         (string name, EncryptionKey? key) = (node.Options.Name, protection.Master);
         return new Backup(
             new BackupSummary(
-                cluster.ClusterId!.Value, cluster.Label, name, _beganMs, isStale, key?.ToString(), [.. groups.Select(RangeOf)]),
+                cluster.ClusterId!.Value, cluster.Label, name, _beganMs, isStale, key?.ToString(), [.. groups.Select(RangeOf)])
+            {
+                Epoch = cluster.Epoch,
+            },
             new BackupHeader(
                 name, _beganMs, ReadEncodings(),
                 [.. _files.Values.Select(static file => file.Length)], [.. logs.Select(static log => (log.Length, log.StateHash))]),

@@ -38,8 +38,13 @@ internal sealed record BackupFile(BackupSummary Summary, BackupHeader Header, Sy
     }
 
     /// <summary>For a restore: begins each machine at its snapshot in an earlier backup of the cluster, where the logs meet.</summary>
+    /// <exception cref="InvalidSnapshotException">A forced recovery lies between them.</exception>
     public BackupFile After(BackupFile earlier)
     {
+        if (earlier.Cluster.Epoch != Cluster.Epoch)
+            throw new InvalidSnapshotException(
+                $"A forced recovery lies between the backups {earlier.Summary.FileName} and {Summary.FileName}, "
+                + "so their logs may differ and can't be joined. Name one file.");
         return this with { Summary = Summary.After(earlier.Summary), Groups = [Groups[0], .. Groups.Skip(1).Select(Join)] };
 
         SavedGroup Join(SavedGroup group)

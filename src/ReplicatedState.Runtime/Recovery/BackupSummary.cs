@@ -18,6 +18,9 @@ internal sealed record BackupSummary(
 {
     public const string Extension = ".rsbackup";
 
+    /// <summary>The cluster's epoch; null in a backup of an earlier release.</summary>
+    public uint? Epoch { get; init; }
+
     /// <summary>Sorts by time, and is valid on every file system.</summary>
     internal string FileName => string.Create(
         CultureInfo.InvariantCulture,
@@ -63,8 +66,8 @@ internal sealed record BackupSummary(
     public static string TimeOf(long unixMs) =>
         string.Create(CultureInfo.InvariantCulture, $"{DateTimeOffset.FromUnixTimeMilliseconds(unixMs):yyyy-MM-dd'T'HH:mm:ss.fff}Z");
 
-    /// <summary>What this backup and an earlier one of its cluster can restore together.</summary>
-    public BackupSummary After(BackupSummary earlier) => this with
+    /// <summary>What this backup and an earlier one of its cluster can restore together. A forced recovery separates them.</summary>
+    public BackupSummary After(BackupSummary earlier) => earlier.Epoch < Epoch ? this : this with
     {
         Groups = [.. Groups.Select(group => earlier.Groups.FirstOrDefault(group.Continues) is { } before
             ? group with { FirstIndex = before.FirstIndex, FirstMs = before.FirstMs }

@@ -40,6 +40,7 @@ public sealed class ForcedRecovery : IDisposable
 
     private readonly DataDirectory _directory;
     private readonly ILogStore _store;
+    private readonly SnapshotStore _snapshots;
     private readonly NodeIdentity _identity;
     private readonly SystemState _cluster;
     private readonly RecoveryMarkerFile _markerFile;
@@ -49,6 +50,7 @@ public sealed class ForcedRecovery : IDisposable
     {
         _directory = directory;
         _store = store;
+        _snapshots = new SnapshotStore(snapshotDisk, directory.SnapshotPath);
         _identity = directory.ReadIdentity()
             ?? throw new StorageFailedException($"There is no node in the directory {directory.Path}.");
         if (_identity.ClusterGuid is null)
@@ -58,7 +60,7 @@ public sealed class ForcedRecovery : IDisposable
         _markerFile = new RecoveryMarkerFile(directory);
         _begun = _markerFile.Read();
         ulong last = _begun is null ? store.Load(GroupId.System).LastIndex : _begun.Starts[GroupId.System].Index - 1;
-        _cluster = ClusterRecords.At(store, new SnapshotStore(snapshotDisk, directory.SnapshotPath), last);
+        _cluster = ClusterRecords.At(store, _snapshots, last);
         if (!_cluster.Members.TryGetValue(_identity.RaftId, out Member? survivor))
         {
             throw new StorageFailedException(
@@ -240,7 +242,23 @@ public sealed class ForcedRecovery : IDisposable
             stored.Snapshot.Index,
             Math.Min(Math.Max(stored.HardState.Commit, stored.Snapshot.Index), last),
             new LogPosition(last, lastTerm),
-            ConfigurationAt(group, stored, last));
+            ConfigurationAt(group, stored, last))
+        {
+            Damage = stored.Snapshot.Index > 0 ? DamageOf(group.Id, stored) : null,
+        };
+    }
+
+    private string? DamageOf(GroupId group, StoredGroup stored)
+    {
+        try
+        {
+            LogPosition position = stored.Snapshot.Position;
+            return _snapshots.Find(group, position) is null ? $"The snapshot at {position} is missing." : null;
+        }
+        catch (InvalidSnapshotException damaged)
+        {
+            return stored.Base.Index > 0 ? damaged.Message : null; // a complete log is replayed instead
+        }
     }
 
     private Configuration ConfigurationAt(ClusterGroup group, StoredGroup stored, ulong last)

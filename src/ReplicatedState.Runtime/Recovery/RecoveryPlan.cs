@@ -34,6 +34,9 @@ public sealed record RecoveryPlan(
 public sealed record GroupRecovery(
     GroupId Group, string Name, ulong Term, ulong Snapshot, ulong Commit, LogPosition Last, Configuration Configuration)
 {
+    /// <summary>Why the group would have no state after the recovery; null if its snapshot is intact, or isn't needed.</summary>
+    public string? Damage { get; init; }
+
     /// <summary>
     /// Whether nothing of the group is stored here. Then the group starts empty, and the state that the other members had is lost.
     /// </summary>

@@ -72,7 +72,6 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
 
     public override string ToString() => TimeMs is { } time ? BackupSummary.TimeOf(time) : $"index {Index}";
 
-    /// <summary>The oldest backup with the point has the machines that the cluster had then.</summary>
     private ListedBackup[]? ChooseInCluster(ListedBackup[] backups)
     {
         if (TimeMs is null && Index is null)
@@ -82,6 +81,14 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
                 : [backups[^1]];
         }
 
+        // After a forced recovery an index may stand for two entries. The one that the cluster has kept comes first.
+        ListedBackup[] current = Array.FindAll(backups, backup => !(backup.Summary!.Epoch < backups[^1].Summary!.Epoch));
+        return (Index is null ? null : ChooseOldest(current)) ?? ChooseOldest(backups);
+    }
+
+    /// <summary>The oldest backup with the point has the machines that the cluster had then.</summary>
+    private ListedBackup[]? ChooseOldest(ListedBackup[] backups)
+    {
         for (int i = 0; i < backups.Length; i++)
         {
             BackupSummary backup = backups[i].Summary!;

@@ -23,6 +23,7 @@ internal static class PlanReport
             ["last_log_index"] = group.Last.Index,
             ["snapshot_index"] = group.Snapshot,
             ["commit_index"] = group.Commit,
+            ["damage"] = group.Damage,
         })]),
     };
 
@@ -51,6 +52,8 @@ internal static class PlanReport
         to.WriteLine();
         foreach (GroupRecovery group in plan.Groups.Where(static group => group.IsEmpty))
             to.WriteLine($"Nothing of the group '{group.Name}' is stored here, so it would start empty (--accept-empty-groups).");
+        foreach (GroupRecovery group in plan.Groups.Where(static group => group.Damage is not null))
+            to.WriteLine($"WARNING: the group '{group.Name}' would have no state, so recover another node if you can. {group.Damage}");
         to.WriteLine(
             "'committed' is the last commit index that the node knew; more entries may be committed. "
             + "The node keeps all of its entries, and commits them when it starts.");

@@ -116,6 +116,34 @@ public sealed class ForcedRecoveryTests
         Assert.Equal(2u, survivor.Running!.Status.Identity!.Epoch);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_plan_names_a_group_whose_snapshot_is_damaged_or_missing(bool isMissing)
+    {
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        Run(cluster, Tally.Add("a", 1));
+        cluster.Snapshot(cluster.Leader);
+        cluster.RunFor(100);
+        string directory = $"/data/snap/{cluster.Leader.Group()!.Group}";
+        TestNode survivor = LeaveOne(cluster, cluster.Leader);
+        string file = $"{directory}/{survivor.Disk.ListFiles(directory).Single()}";
+        Assert.Empty(Damaged());
+
+        if (isMissing)
+            survivor.Disk.Delete(file);
+        else
+            survivor.Disk.FlipBit(file, 100, 3);
+
+        Assert.Equal([TestCluster.Machine], Damaged());
+
+        string[] Damaged()
+        {
+            using ForcedRecovery recovery = Open(survivor);
+            return [.. recovery.Plan.Groups.Where(static group => group.Damage is not null).Select(static group => group.Name)];
+        }
+    }
+
     [Fact]
     public void Directories_that_are_in_use_or_empty_are_refused()
     {
