@@ -128,6 +128,7 @@ internal sealed class GroupParts
             Loans,
             Apply,
             backlog,
+            compaction,
             Trust,
             waiters,
             services.SnapshotFiles,

@@ -51,6 +51,9 @@ public abstract class NodeRequest
     /// <summary>Commands: the machine version that has to be in effect, as the node found it when it admitted the call.</summary>
     internal int Since { get; set; }
 
+    /// <summary>A waiting watch has no event before this offset, although the machine may have dropped the events up to it since.</summary>
+    internal Events.EventOffset WatchedTo { get; set; }
+
     /// <summary>The largest result that the caller's connection carries, in bytes. Pages are cut to it.</summary>
     internal int ReplySizeMax { get; set; } = int.MaxValue;
 

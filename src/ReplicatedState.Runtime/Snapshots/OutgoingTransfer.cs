@@ -32,6 +32,9 @@ internal sealed class OutgoingTransfer(
     /// <summary>Whether the follower has answered the offer. No chunk is sent before.</summary>
     public bool IsAccepted { get; set; }
 
+    /// <summary>Whether the follower has answered at all.</summary>
+    public bool WasAnswered => _answeredAtMs > 0;
+
     /// <summary>The number of bytes that the follower has confirmed.</summary>
     public long Acknowledged { get; set; }
 

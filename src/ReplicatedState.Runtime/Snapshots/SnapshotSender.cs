@@ -177,6 +177,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     {
         if (bytes > transfer.Snapshot.SizeBytes)
             return;
+        bool isFirst = !transfer.WasAnswered;
         transfer.OnAnswer(nowMs);
 
         // An offer waits behind the chunks before it. While those arrive, the link is only slow, and none of them has to be sent again.
@@ -185,7 +186,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         {
             // This is the answer to an offer. It says where to continue, which may be before what was sent already.
             transfer.IsAccepted = true;
-            if (bytes != transfer.Acknowledged)
+            if (isFirst || bytes != transfer.Acknowledged)
                 transfer.ProgressAtMs = nowMs; // offers may pass where chunks don't
             transfer.Acknowledged = transfer.Sent = bytes;
         }

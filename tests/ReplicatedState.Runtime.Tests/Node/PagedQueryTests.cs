@@ -169,6 +169,27 @@ public sealed class PagedQueryTests : IDisposable
     }
 
     [Fact]
+    public void A_large_result_that_has_waited_for_entries_is_written_by_a_worker_too()
+    {
+        TestCluster cluster = Formed(3);
+        TestNode follower = cluster.Nodes.First(static node => !node.Leads());
+        Mark(cluster, ApplyPace.ProbationCalls + 100);
+        cluster.RunFor(100);
+        long atRest = follower.Group()!.ApplyHandOvers;
+        follower.Actors.Hold(static name => name == "storage");
+        Mark(cluster, times: 1);
+        TestCall paged = Shelves.BlocksCall(count: 5, Size);
+        paged.Consistency = ReadConsistency.Linearizable;
+        follower.Running!.Submit(paged);
+        cluster.RunFor(20);
+
+        follower.Actors.Release();
+        cluster.RunFor(100);
+
+        Assert.Equal((1, atRest + 1), (paged.Completions, follower.Group()!.ApplyHandOvers));
+    }
+
+    [Fact]
     public void Pages_of_a_state_that_was_quarantined_later_stay_invalid_after_its_replacement()
     {
         var slot = new GroupMachineSlot();

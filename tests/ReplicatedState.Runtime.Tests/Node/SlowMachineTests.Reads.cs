@@ -2,6 +2,7 @@ using System.Buffers;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -110,6 +111,51 @@ public sealed partial class SlowMachineTests
         cluster.RunUntil(() => command.IsComplete);
 
         Assert.True(wasAnsweredFirst);
+    }
+
+    [Fact]
+    public void A_timer_gets_its_entry_while_a_query_keeps_the_machine_busy()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestCall schedule = cluster.Leader.Command(Tally.Schedule(afterMs: 500, Tally.Add("a", 1)));
+        cluster.RunUntil(() => schedule.IsComplete);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        TestCall query = cluster.Leader.Query(Tally.TotalOf("a"));
+
+        cluster.RunFor(1000);
+
+        Assert.Equal((false, schedule.Index + 1), (query.IsComplete, cluster.Leader.Group()!.LastIndex));
+    }
+
+    [Fact]
+    public void An_ordered_hash_of_the_state_is_taken_although_the_worker_answers_queries_first()
+    {
+        TestCluster cluster = OneNode(new AdvancedOptions { ReadIndex = false });
+        TestNode node = cluster.Leader;
+        Run(node, cluster, ApplyCallsOfProbation);
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 300);
+        cluster.Held.Hold(static name => name == "storage"); // the queries' entry and the order are applied together
+        for (int i = 0; i < 3; i++)
+            node.Query(Tally.TotalOf("a"));
+        cluster.RunFor(10);
+        node.Carry(GroupOperationKind.CompareStates);
+        cluster.RunFor(10);
+
+        cluster.Held.Release();
+        cluster.RunFor(100);
+
+        Assert.Equal(node.Group()!.LastIndex, node.Group()!.StateComparison?.Index);
+    }
+
+    [Fact]
+    public void Two_queries_that_one_pause_of_the_process_has_hit_together_are_not_two_in_a_row()
+    {
+        var pace = new CallerPace();
+
+        pace.Count(beganUs: 100, tookUs: 2_000_000);
+        pace.Count(beganUs: 110, tookUs: 2_000_000);
+
+        Assert.True(pace.Allows(2_000_200));
     }
 
     [Fact]

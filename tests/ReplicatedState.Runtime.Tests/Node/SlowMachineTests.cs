@@ -283,9 +283,10 @@ public sealed partial class SlowMachineTests : IDisposable
         cluster.RunFor(100); // until the next status is published
     }
 
-    private static TestCluster OneNode()
+    private static TestCluster OneNode(AdvancedOptions? advanced = null)
     {
         var cluster = new TestCluster(1);
+        cluster.Nodes[0].Options = cluster.Nodes[0].Options with { Advanced = advanced ?? cluster.Nodes[0].Options.Advanced };
         cluster.Nodes[0].Machines = [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<HookedTally>())];
         cluster.Nodes[0].Start();
         cluster.RunUntil(() => cluster.IsSettled);

@@ -102,6 +102,26 @@ public sealed class WatchTests
         Assert.Contains(watch.Status, new[] { ReplyStatus.NotLeader, ReplyStatus.NoLeader, ReplyStatus.DeadlineExceeded });
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(0)]
+    public void A_waiting_watch_does_not_fall_behind_through_events_of_another_type(int texts)
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestCall watch = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, cluster.Leader.Group()!.Applied + 1));
+        for (int i = 0; i < 18; i++)
+        {
+            TestCall others = cluster.Leader.Command(Tally.Emit("x", texts: 0, numbers: EventLog.EmittedCountMax));
+            cluster.RunUntil(() => others.IsComplete);
+        }
+
+        cluster.Leader.Command(Tally.Emit("x", texts));
+        cluster.RunUntil(() => watch.IsComplete);
+
+        Assert.Equal(ReplyStatus.Ok, watch.Status);
+        Assert.Equal((texts, new EventOffset(cluster.Leader.Inspect().Applied + 1, 0)), (watch.Events.Found.Count, watch.Events.Next));
+    }
+
     [Fact]
     public void A_watch_from_before_the_oldest_event_gets_the_first_kept_position()
     {

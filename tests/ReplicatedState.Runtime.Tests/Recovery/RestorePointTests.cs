@@ -62,6 +62,33 @@ public sealed class RestorePointTests
     }
 
     [Fact]
+    public void Backups_from_before_and_after_a_forced_recovery_are_not_joined()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: TicketCalls.Machines<Tickets>());
+        TestNode survivor = cluster.Nodes.First(static node => !node.Leads());
+        survivor.Kill();
+        TestCall lost = Enumerable.Range(0, 5).Select(_ => cluster.Issue("lost")).ToList()[^1];
+        cluster.RunFor(1_000);
+        BackupFile before = cluster.OpenBackup(cluster.Leader).ToBytes().Read();
+        cluster.Nodes.FindAll(node => node != survivor).ForEach(static node => node.Kill());
+        using (var recovery = ForcedRecovery.Open(survivor.Disk, "/data", _ => survivor.Store))
+            recovery.Carry();
+        survivor.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        TestCall[] kept = [.. Enumerable.Range(0, 10).Select(_ => cluster.Issue("kept"))];
+        BackupFile whole = cluster.OpenBackup(survivor).ToBytes().Read();
+        cluster.Snapshot(survivor);
+        BackupFile after = cluster.OpenBackup(survivor).ToBytes().Read();
+        ListedBackup[] folder = [new("before", 0, before.Summary, null), new("after", 0, after.Summary, null)];
+
+        Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(Index: kept[^2].Index).Choose(folder));
+        Assert.Contains("forced recovery", Assert.Throws<InvalidSnapshotException>(() => after.After(before)).Message);
+
+        folder[1] = new("whole", 0, whole.Summary, null);
+        Assert.Equal([folder[1]], new RestorePoint(Index: lost.Index).Choose(folder));
+    }
+
+    [Fact]
     public void A_point_is_taken_from_a_backup_whose_key_is_there_but_an_older_one_never_replaces_the_newest()
     {
         TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
@@ -149,6 +176,26 @@ public sealed class RestorePointTests
 
         Assert.Equal(5, backup.ToBytes().Read().Groups[1].Entries.Count(static entry => entry.Payload.Length > 40_000));
         cluster.RunUntil(() => cluster.Leader.Group()!.FirstIndex == snapshot + 1, withinMs: 1000);
+    }
+
+    [Fact]
+    public void With_low_space_the_log_is_compacted_and_an_open_backup_fails()
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Storage = node.Options.Storage with { LowSpaceBytes = 1000 } };
+        (node.Space.Free, node.Space.Total) = (10_000_000, 10_000_000);
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        for (int i = 0; i < 5; i++)
+            cluster.Run(Tally.Add(new string('x', 40_000), 1));
+        using Backup backup = cluster.OpenBackup(node);
+        ulong snapshot = cluster.Snapshot(node);
+
+        node.Space.Free = 999;
+
+        cluster.RunUntil(() => node.Group()!.FirstIndex == snapshot + 1, withinMs: 5000);
+        Assert.Throws<StorageFailedException>(() => backup.ToBytes());
     }
 
     [Fact]

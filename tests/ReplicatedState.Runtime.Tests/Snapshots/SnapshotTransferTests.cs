@@ -143,6 +143,23 @@ public sealed class SnapshotTransferTests
         Assert.Equal(0, leader.Log.Count("no progress"));
     }
 
+    [Fact]
+    public void A_transfer_goes_on_if_the_answer_to_its_offer_has_waited_long_for_the_leader()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        TestNode leader = cluster.Leader;
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Offer) == 1);
+
+        leader.Actors.Hold(static name => name == "snapshots"); // it checks or saves another file
+        cluster.RunFor(31_000);
+        leader.Actors.Release();
+        CatchUp(cluster, straggler);
+
+        Assert.Equal(0, leader.Log.Count("no progress"));
+    }
+
     /// <summary>Opening a partial file writes it again, which may take longer than the leader waits for an answer.</summary>
     [Fact]
     public void A_transfer_whose_chunks_are_lost_is_given_up_and_the_next_one_continues_in_the_open_file()

@@ -52,6 +52,27 @@ public sealed class UnreadableSnapshotTests
     }
 
     [Fact]
+    public void The_log_is_not_compacted_behind_an_unreadable_snapshot()
+    {
+        TestCluster cluster = Formed(1, Raft with { TrailingLogs = 1000 });
+        TestNode node = cluster.Nodes[0];
+        Run(cluster, Fragile.Unreadable);
+        long total = Fill(cluster);
+        cluster.RunUntil(() => node.Group()!.SnapshotIndex > 0);
+        node.Options = node.Options with { Raft = Raft };
+
+        for (int start = 0; start < 2; start++)
+        {
+            node.Actors.Hold(static name => name == "apply 1");
+            Restart<Strict>(cluster, node);
+            cluster.RunFor(100);
+            node.Actors.Release();
+            Assert.Equal(++total, Run(cluster, "k"));
+            cluster.RunFor(100);
+        }
+    }
+
+    [Fact]
     public void A_state_that_is_being_replayed_answers_no_query_of_bounded_staleness()
     {
         TestCluster cluster = Formed(3, TestCluster.Raft);

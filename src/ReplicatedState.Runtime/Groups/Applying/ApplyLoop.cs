@@ -99,7 +99,7 @@ internal sealed class ApplyLoop : IApplyObserver
         }
 
         OnApplied(_batch.Applied);
-        AwaitsStateHash = _batch.Applied.OrdersStateHash;
+        AwaitsStateHash |= _batch.Applied.OrdersStateHash;
         foreach (ReadBatch answered in _batch.Reads)
             _reads.Recycle(answered);
         _batch.Clear();
@@ -131,8 +131,8 @@ internal sealed class ApplyLoop : IApplyObserver
         _node.Log.MachineHalted(cause, _group.Id, _group.Name, reason);
 
     /// <summary>
-    /// False if the worker has to continue: a stretch took long and there is more to apply, or a query on another thread holds the
-    /// machine's lock.
+    /// False if the worker has to continue: a stretch took long and there is more to apply, a query that needs it has become ready,
+    /// or a query on another thread holds the machine's lock.
     /// </summary>
     private bool TryRunHere()
     {
@@ -144,7 +144,7 @@ internal sealed class ApplyLoop : IApplyObserver
 
         try
         {
-            return TryApplySlice() && TryAnswerReady();
+            return TryApplySlice() && !_reads.HasReadyForWorker(_machine.Applied) && TryAnswerReady();
         }
         finally
         {

@@ -11,10 +11,14 @@ internal readonly record struct MachinePosition(
     /// <summary>How many sessions, idempotency keys and timers the machine keeps.</summary>
     public (int Sessions, int Keys, int Timers) Counts { get; private init; }
 
+    /// <summary>The log times at which the next timer is due, and the next session or key expires.</summary>
+    public (long TimerMs, long ExpiryMs) Next { get; private init; }
+
     /// <summary>Reads a machine's position. Only the machine's current owner may call this.</summary>
     public static MachinePosition Of(GroupMachine machine) =>
         new(machine.AppliedIndex, machine.LogTimeMs, machine.ApplyHash, machine.InEffect, machine.HaltReason, machine.Checkpoints.Spaced)
         {
             Counts = (machine.SessionCount, machine.IdempotencyKeyCount, machine.TimerCount),
+            Next = (machine.NextTimerMs, machine.NextExpiryMs),
         };
 }

@@ -14,7 +14,7 @@ internal sealed class CallerPace
     private const long BriefPauseUsMax = 5_000_000;
 
     private long _pausedUntilUs;
-    private bool _wasSlow;
+    private long _slowEndedUs;
 
     public bool Allows(long nowUs) => nowUs >= Volatile.Read(ref _pausedUntilUs);
 
@@ -22,9 +22,10 @@ internal sealed class CallerPace
     public void Count(long beganUs, long tookUs)
     {
         bool isSlow = tookUs >= SlowUs;
-        if (isSlow != _wasSlow)
-            _wasSlow = isSlow;
-        else if (isSlow)
+        long slowEndedUs = Volatile.Read(ref _slowEndedUs);
+        if (isSlow != (slowEndedUs > 0))
+            Volatile.Write(ref _slowEndedUs, isSlow ? beganUs + tookUs : 0);
+        else if (isSlow && beganUs >= slowEndedUs) // one pause of the process may have hit both
             Volatile.Write(ref _pausedUntilUs, beganUs + (tookUs * PauseFactor));
     }
 

@@ -32,7 +32,8 @@ internal sealed class PendingWatches(Completions completions)
     {
         if (_waiting.Count == 0 || !isChecked)
             _seen = default;
-        _waiting.Add(new PendingWatch(call, watch.EventId, watch.From.Offset, untilMs));
+        call.WatchedTo = watch.From.Offset;
+        _waiting.Add(new PendingWatch(call, watch.EventId, untilMs));
     }
 
     /// <summary>Ends the watches whose event has been emitted, or is no longer kept. Some may be left for the next turn.</summary>
@@ -45,11 +46,13 @@ internal sealed class PendingWatches(Completions completions)
         for (int i = 0; i < _waiting.Count; i++)
         {
             PendingWatch watch = _waiting[i];
-            EventOffset from = watch.From;
-            if (bytes < TurnBytesMax && (from < machine.EventsFloor || machine.TryFindEvent(watch.EventId, ref from)))
+            EventOffset from = watch.Call.WatchedTo;
+            bool isReady = bytes < TurnBytesMax && (from < machine.EventsFloor || machine.TryFindEvent(watch.EventId, ref from));
+            watch.Call.WatchedTo = from;
+            if (isReady)
                 bytes += answer(watch.Call);
             else
-                _waiting[kept++] = watch with { From = from };
+                _waiting[kept++] = watch;
         }
 
         _seen = bytes < TurnBytesMax ? machine.EventsEnd : default;
@@ -79,5 +82,5 @@ internal sealed class PendingWatches(Completions completions)
         _waiting.Clear();
     }
 
-    private readonly record struct PendingWatch(NodeRequest Call, uint EventId, EventOffset From, long UntilMs);
+    private readonly record struct PendingWatch(NodeRequest Call, uint EventId, long UntilMs);
 }

@@ -75,7 +75,13 @@ internal sealed class Watches(
     }
 
     /// <summary>Answers a watch with the events that there are, or with none, and returns the size of the reply. Any thread.</summary>
-    public int Answer(NodeRequest call) => Answer(call, EventRequest.Read(call.Payload.Memory), evenWithNothing: true)!.Value;
+    public int Answer(NodeRequest call)
+    {
+        EventRequest watch = EventRequest.Read(call.Payload.Memory);
+        if (!watch.From.IsNow)
+            watch = watch with { From = new EventPosition(watch.From.Group, watch.From.Epoch, call.WatchedTo) };
+        return Answer(call, watch, evenWithNothing: true)!.Value;
+    }
 
     /// <summary>Neither the shard nor a stream's reader may wait for a busy machine.</summary>
     private bool TryAnswer(NodeRequest call, in EventRequest watch, out bool isChecked)

@@ -65,13 +65,15 @@ internal sealed class LogTime(
     /// </summary>
     private void ProposeTickIfDue(ulong lastIndex, long nowMs)
     {
-        if (space.IsLow || machine.HaltReason is not null || machine.Applied != lastIndex || machine.Machine is not { } current)
+        if (space.IsLow || machine.HaltReason is not null || machine.Applied != lastIndex || !machine.IsFilled)
             return;
-        // Everything is applied, so no thread is applying and the machine can be read from here.
         if (_clocks.MedianMs is not { } logTimeMs)
             return;
-        bool expires = logTimeMs >= current.NextExpiryMs && nowMs >= _nextExpiryEntryMs;
-        if (!expires && logTimeMs < current.NextTimerMs)
+
+        // Everything is applied, so the position is exact, also while the machine is lent for queries.
+        (long timerMs, long expiryMs) = machine.Position.Next;
+        bool expires = logTimeMs >= expiryMs && nowMs >= _nextExpiryEntryMs;
+        if (!expires && logTimeMs < timerMs)
             return;
         if (expires)
             _nextExpiryEntryMs = nowMs + ExpiryIntervalMsMin;

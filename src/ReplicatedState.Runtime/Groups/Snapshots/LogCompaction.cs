@@ -28,6 +28,10 @@ internal sealed class LogCompaction(
     private long _lastMs;
     private long? _lastTrailing;
     private bool _isPostponed;
+    private ulong? _unreadable;
+
+    /// <summary>The log is replayed in place of the snapshot at an index, so it stays until there is a newer one.</summary>
+    public void OnUnreadable(ulong snapshotIndex) => _unreadable = snapshotIndex;
 
     /// <summary>
     /// Compacts the log again after a while, because followers that needed its oldest entries may have caught up. Also does so at the start
@@ -46,9 +50,9 @@ internal sealed class LogCompaction(
     public void CompactBehind(ulong snapshotIndex, bool isOrdered = false)
     {
         (_lastMs, _lastTrailing) = (core.Clock.MonotonicMs, node.Options.Raft.TrailingLogs);
-        if (!isOrdered && !node.Options.Advanced.AutoCompaction)
+        if (snapshotIndex == _unreadable || (!isOrdered && !node.Options.Advanced.AutoCompaction))
             return;
-        _isPostponed = node.IsLogHeld;
+        _isPostponed = node.IsLogHeld && !space.IsLow; // a backup whose target hangs must not fill the disk
         if (_isPostponed)
             return;
         ulong newBase = Target(snapshotIndex);

@@ -76,7 +76,8 @@ internal sealed class SnapshotCapture(
     /// <summary>Requests a snapshot if one is due. See <see cref="SnapshotTiming"/>.</summary>
     public void RequestIfDue(long nowMs)
     {
-        if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null)
+        // Until a snapshot has been read, the log behind it may be the only copy of the state.
+        if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
         if (schedule.IsDue(nowMs))
             TryRequest();

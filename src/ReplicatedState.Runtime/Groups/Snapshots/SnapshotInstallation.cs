@@ -24,7 +24,13 @@ internal sealed class SnapshotInstallation(
     MachineSource? machines,
     MachineLoans loans,
     ApplyLoop apply,
-    SnapshotBacklog backlog, ReplicaTrust trust, ProposalWaiters waiters, SnapshotStore store, SnapshotWorker files, GroupStorage storage)
+    SnapshotBacklog backlog,
+    LogCompaction compaction,
+    ReplicaTrust trust,
+    ProposalWaiters waiters,
+    SnapshotStore store,
+    SnapshotWorker files,
+    GroupStorage storage)
 {
     private Install? _install;
     private ulong _readableFrom;
@@ -154,6 +160,7 @@ internal sealed class SnapshotInstallation(
     {
         if (restored.Machine is not null)
         {
+            compaction.OnUnreadable(meta.Index);
             node.Log.ReplaysWholeLog(group.Id, group.Name, meta.Index, restored.Flaw!);
             return;
         }

@@ -125,7 +125,8 @@ public sealed class SnapshotStore(IDisk disk, string directory)
 
     /// <summary>Removes the snapshots below a position, also partly received ones. Call it when the one there is recorded.</summary>
     public void DeleteOlder(GroupId group, LogPosition than) => Delete(
-        group, [.. Files(group).Concat(Files(group, PartSuffix)).Where(file => file.Position.Index < than.Index).Select(file => file.Path)]);
+        group,
+        [.. Files(group).Concat(Files(group, PartSuffix)).Where(file => file.Position.Index < than.Index).Select(file => file.Path)]);
 
     /// <summary>
     /// Deletes the files that a crash left unfinished, and those above the snapshot that the log knows of. The sync of their directory may
