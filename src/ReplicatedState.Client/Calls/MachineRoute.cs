@@ -33,8 +33,8 @@ internal sealed class MachineRoute
     public PreferredEndpoint Leader { get; }
 
     /// <summary>
-    /// The node for linearizable and leased queries. It moves to the leader only when that has answered a command: a follower may reach a
-    /// leader that this client doesn't.
+    /// The node for linearizable and leased queries. A command takes it to the leader only with its result, because a follower may
+    /// reach a leader that this client doesn't.
     /// </summary>
     public PreferredEndpoint Reader { get; }
 

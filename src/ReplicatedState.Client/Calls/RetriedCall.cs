@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using ReplicatedState.Client.Sessions;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Calls;
 
@@ -201,12 +202,15 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 return Retry(_schedule.OnAnotherNode(nodes));
 
             case ReplyStatus.NodeStopped:
+            case ReplyStatus.Overloaded when reply.Message == ClientProtocol.Full:
                 Preferred.Leave(endpoint);
                 return Retry(_schedule.OnAnotherNode(nodes));
 
             case ReplyStatus.MachineHalted:
             case ReplyStatus.Unauthenticated:
                 // Usually every node refuses until an operator acts, so waiting doesn't help. But one node alone may be the cause.
+                LearnOwnMembers();
+                nodes = Environment.Directory.Count;
                 Preferred.Leave(endpoint);
                 return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(_lastRefusal!));
 

@@ -210,7 +210,8 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
             });
 
             Assert.Contains("transport.max_connections", refusal.Message, StringComparison.Ordinal);
-            Assert.EndsWith("hello", await cluster.ServiceOf<ILedgerClient>(cluster.Follower).WriteAsync("hello"), StringComparison.Ordinal);
+            ILedgerClient ofFollower = cluster.ServiceOf<ILedgerClient>(cluster.Follower);
+            Assert.EndsWith("hello", await ofFollower.WriteAsync("hello"), StringComparison.Ordinal);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using ReplicatedState.Client.Tests.Scripted;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Tests.Calls;
 
@@ -148,6 +149,27 @@ public sealed class LeaderTests
         await client.QueryAsync("q");
 
         Assert.Equal("a:1", cluster.Log.Single(static sent => sent.Payload == "q").Address);
+    }
+
+    [Fact]
+    public async Task A_nodes_own_client_asks_the_other_members_at_once_when_that_nodes_machine_is_halted()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.MachineHalted) : Reply.Ok());
+        await using var client = new TestClient(cluster, options => options.OwnNode = new ScriptedOwnNode { Members = "a:1,b:1" }, "a:1");
+
+        Assert.Equal("done", await client.QueryAsync("q"));
+    }
+
+    [Fact]
+    public async Task A_client_without_retries_leaves_a_node_that_has_too_many_clients()
+    {
+        EndpointReply full = new() { Status = ReplyStatus.Overloaded, Message = ClientProtocol.Full };
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? full : Reply.Ok());
+        await using var client = new TestClient(cluster, options => options.Resilience.MaxRetries = 0);
+
+        await Assert.ThrowsAsync<OverloadedException>(() => client.QueryAsync("q"));
+
+        Assert.Equal("done", await client.QueryAsync("q"));
     }
 
     [Fact]

@@ -21,6 +21,8 @@ public sealed class ReplyStreamTests
 
         for (ulong id = 0; id < 10; id++)
             Assert.Equal(Admission.Submit, replies.Admit());
+        replies.Write(0, default);
+        await Wait.UntilAsync(() => network.Writes == 1, "a write has begun");
         var refusal = new NodeReply { Status = ReplyStatus.Overloaded, Message = new string('x', 1024) };
         ulong refused = 0;
         while (refused < 100_000 && replies.Admit() == Admission.Refuse)
@@ -29,7 +31,6 @@ public sealed class ReplyStreamTests
         // A burst of calls is only refused: the stream ends when 32 MiB of replies wait.
         Assert.InRange(refused, 31_000UL, 33_000UL);
         Assert.Equal(Admission.CloseStream, replies.Admit());
-        await Wait.UntilAsync(() => network.Writes == 1, "a write has begun");
 
         replies.End();
         network.Release();
