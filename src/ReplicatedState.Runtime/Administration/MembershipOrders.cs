@@ -29,6 +29,7 @@ internal sealed class MembershipOrders(
         SystemState cluster = view.State;
         if (cluster.ClusterId is null)
             return null;
+        open.IsProposed &= open.CheckedAt == cluster.MembershipIndex; // its entry may have been lost, and another change made
         string name = open.Order.Member ?? "";
         Member? member = cluster.MemberNamed(name);
         try
@@ -195,6 +196,7 @@ internal sealed class MembershipOrders(
         if (nowMs < open.RepeatAtMs)
             return;
         open.IsBegun = open.IsProposed = true;
+        open.CheckedAt = cluster.MembershipIndex;
         open.RepeatAtMs = nowMs + RepeatAfterMs;
         _proposed = (cluster.MembershipIndex, nowMs + (2 * RepeatAfterMs));
         system.Shard.Post(ShardMail.Propose(system, Founding.Encode(command)));

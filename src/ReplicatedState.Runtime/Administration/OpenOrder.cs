@@ -25,6 +25,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>Whether a change of the records was proposed for it here.</summary>
     public bool IsProposed { get; set; }
 
+    /// <summary>A change of members: the <c>MembershipIndex</c> of the records against which it was checked.</summary>
+    public ulong CheckedAt { get; set; }
+
     /// <summary>The leader that it was passed on to.</summary>
     public RaftId PassedTo { get; set; }
 

@@ -6,7 +6,10 @@ using ReplicatedState.Runtime.Scheduling;
 namespace ReplicatedState.Runtime.Recovery;
 
 /// <summary>The state of all groups of a node, to be written as one file. Used by one thread at a time.</summary>
-/// <remarks>Its snapshots and entries stay readable, and take their space on the disk, until this is disposed.</remarks>
+/// <remarks>
+/// Its snapshots and entries stay readable, and take their space on the disk, until this is disposed. If space gets low, the node compacts
+/// its log nevertheless, and writing the backup fails.
+/// </remarks>
 public sealed class Backup : IDisposable
 {
     private readonly IEnumerable<ReadOnlyMemory<byte>> _pieces;

@@ -95,7 +95,7 @@ internal sealed record BackupFile(BackupSummary Summary, BackupHeader Header, Sy
         // Reading authenticates the logs.
         SavedRange[] ranges = [.. machines.Select(static group => group.ReadRange(static _ => true))];
         var summary = new BackupSummary(cluster.ClusterId!.Value, cluster.Label, header.Node, header.SavedAtMs, true, null, ranges);
-        return new BackupFile(summary, header, cluster, [system, .. machines]);
+        return new BackupFile(summary with { Epoch = cluster.Epoch }, header, cluster, [system, .. machines]);
 
         BackupPart Next(long length) => new(content, (start += length) - length, length);
 

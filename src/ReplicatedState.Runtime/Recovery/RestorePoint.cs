@@ -39,7 +39,7 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
         if (backup.Summary.Groups.FirstOrDefault(group => group.FirstMs > lastMs) is { } later)
             throw new InvalidSnapshotException(
                 $"The backup can't restore {this}: that entry is of {BackupSummary.TimeOf(lastMs)}, and the snapshot of '{later.Name}' "
-                + $"is of {BackupSummary.TimeOf(later.FirstMs)}. Take an earlier backup, or a later index.");
+                + $"is of {BackupSummary.TimeOf(later.FirstMs)}. Name an earlier backup's file, or a later index.");
         return [.. backup.Groups.Skip(1).Select(group => group.Name == named?.Name ? named : group.ReadRange(IsInTime))];
 
         bool IsInTime(Entry entry) => entry.LogTimeMs <= lastMs;
@@ -82,7 +82,8 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
         }
 
         // After a forced recovery an index may stand for two entries. The one that the cluster has kept comes first.
-        ListedBackup[] current = Array.FindAll(backups, backup => !(backup.Summary!.Epoch < backups[^1].Summary!.Epoch));
+        uint epoch = backups.Max(static backup => backup.Summary!.Epoch ?? 0);
+        ListedBackup[] current = Array.FindAll(backups, backup => (backup.Summary!.Epoch ?? 0) == epoch);
         return (Index is null ? null : ChooseOldest(current)) ?? ChooseOldest(backups);
     }
 

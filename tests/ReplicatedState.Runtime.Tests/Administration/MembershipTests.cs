@@ -4,6 +4,8 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Wire;
+using ReplicatedState.Testing;
 using static ReplicatedState.Runtime.Tests.Administration.MembershipSteps;
 
 namespace ReplicatedState.Runtime.Tests.Administration;
@@ -171,6 +173,38 @@ public sealed class MembershipTests
 
         Assert.Single(orders, static order => order.Outcome!.Status == AdministrationStatus.Done);
         Assert.Single(orders, static order => order.Outcome!.Reason == AdministrationRefusal.QuorumAtRisk);
+        Add(cluster, "a", 1);
+    }
+
+    [Fact]
+    public void A_removal_whose_entry_was_lost_is_checked_again_after_another_leader_has_removed_a_voter()
+    {
+        TestCluster cluster = TestCluster.Formed(4);
+        TestNode first = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        Done(cluster, first.Administer(AdministrationAction.TransferLeadership, first.Name));
+        TestNode[] others = [.. cluster.Nodes.Where(node => node != first)];
+        (TestNode next, TestNode removed, TestNode down) = (others[0], others[1], others[2]);
+        down.Kill();
+        cluster.RunFor(1_000);
+
+        // The transfer drops the entry, and the order doesn't reach the next leader.
+        cluster.Network.Judge = static (_, _, _, frame) =>
+            FrameHeader.Open(new(frame.ToArray()), int.MaxValue, out _).Kind == FrameKind.Administration
+                ? FrameFate.Lost
+                : FrameFate.Arrives;
+        first.Running!.Carry(new UnattendedOperation
+        {
+            Kind = GroupOperationKind.TransferLeadership,
+            Machine = SystemMachine.MachineName,
+            Target = next.Name,
+        });
+        TestNode.Order dropped = first.Administer(AdministrationAction.RemoveMember, next.Name);
+        cluster.RunUntil(() => next.Leads(SystemMachine.MachineName));
+        Done(cluster, next.Administer(AdministrationAction.RemoveMember, removed.Name));
+        Done(cluster, next.Administer(AdministrationAction.TransferLeadership, first.Name, group: SystemMachine.MachineName));
+        cluster.RunUntil(() => dropped.Outcome is not null);
+
+        Assert.Equal(3, VotersOf(cluster, TestCluster.Machine));
         Add(cluster, "a", 1);
     }
 

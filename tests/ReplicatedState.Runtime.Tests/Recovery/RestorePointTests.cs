@@ -86,6 +86,8 @@ public sealed class RestorePointTests
 
         folder[1] = new("whole", 0, whole.Summary, null);
         Assert.Equal([folder[1]], new RestorePoint(Index: lost.Index).Choose(folder));
+        folder[0] = new("of an earlier release", 0, before.Summary with { Epoch = null }, null);
+        Assert.Equal([folder[1]], new RestorePoint(Index: lost.Index).Choose(folder));
     }
 
     [Fact]
