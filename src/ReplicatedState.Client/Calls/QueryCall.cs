@@ -33,12 +33,14 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
     protected override PreferredEndpoint Preferred => route.PreferredFor(_consistency.Level);
 
+    protected override bool IsLocal => _consistency.Level == ConsistencyLevel.Local;
+
     protected override RetryWait LeaderWait => route.LeaderWait;
 
     protected override CancelledCalls Cancelled => route.CancelledQueries(_consistency.Level);
 
     private bool OwnNodeAnswersAlone => Environment.Options.OwnNode is { } node
-        && (_consistency.Level == ConsistencyLevel.Local ? node.Serves(route.Machine) : node.Leads(route.Machine));
+        && (IsLocal ? node.Serves(route.Machine) : node.Leads(route.Machine));
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>

@@ -59,6 +59,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>True if no other node can answer the call, so that a refusal by this node is final.</summary>
     protected virtual bool IsBoundToNode => false;
 
+    /// <summary>True if the call asks for the state of the node itself, so that a node's own client reports its halt.</summary>
+    protected virtual bool IsLocal => false;
+
     /// <summary>The preferred node of the call.</summary>
     protected abstract PreferredEndpoint Preferred { get; }
 
@@ -209,7 +212,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
             case ReplyStatus.MachineHalted:
             case ReplyStatus.Unauthenticated:
                 // Usually every node refuses until an operator acts, so waiting doesn't help. But one node alone may be the cause.
-                LearnOwnMembers();
+                if (!IsLocal)
+                    LearnOwnMembers();
                 nodes = Environment.Directory.Count;
                 Preferred.Leave(endpoint);
                 return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(_lastRefusal!));

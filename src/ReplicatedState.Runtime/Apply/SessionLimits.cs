@@ -29,7 +29,7 @@ public sealed record SessionLimits
 
     /// <summary>
     /// The largest number of idempotency keys. Further ones are refused; none is evicted for them. With the default time to live, the
-    /// default allows 436 keyed commands per second in the long run. Sessions have no such limit, because their clients acknowledge
+    /// default allows 436 keyed commands per second without elections. Sessions have no such limit, because their clients acknowledge
     /// replies.
     /// </summary>
     public int IdempotencyKeysMax { get; init; } = 262144;

@@ -157,6 +157,7 @@ public sealed class LeaderTests
         var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.MachineHalted) : Reply.Ok());
         await using var client = new TestClient(cluster, options => options.OwnNode = new ScriptedOwnNode { Members = "a:1,b:1" }, "a:1");
 
+        await Assert.ThrowsAsync<MachineHaltedException>(() => client.QueryAsync("of this node", ReadConsistency.Local));
         Assert.Equal("done", await client.QueryAsync("q"));
     }
 
