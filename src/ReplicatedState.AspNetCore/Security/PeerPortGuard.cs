@@ -2,6 +2,7 @@ using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Runtime.Transport;
@@ -75,14 +76,13 @@ internal sealed partial class PeerPortGuard(
 
     private string? RefusalOf(HttpContext context, ConnectionIdentity? connection)
     {
-        // An endpoint that the application has set up can have TLS of its own.
-        if (connection is null)
-            return security.RequiresTls && context.Features.Get<ITlsHandshakeFeature>() is null
-                ? $"Node '{security.NodeName}' accepts only connections with TLS: set security.enable_tls."
-                : null;
-        return security.RequiresCertificate && connection.Problem is { } problem
-            ? $"Node '{security.NodeName}' refuses the caller: {problem}."
-            : null;
+        // An endpoint that the application has set up can have TLS of its own, and then checks the certificates itself.
+        if (connection is null && security.RequiresTls && context.Features.Get<ITlsHandshakeFeature>() is null)
+            return $"Node '{security.NodeName}' accepts only connections with TLS: set security.enable_tls.";
+        string? problem = connection is null && context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is null
+            ? "it has presented no certificate. The application's own endpoint on the peer port must ask for one (ClientCertificateMode)"
+            : connection?.Problem;
+        return security.RequiresCertificate && problem is not null ? $"Node '{security.NodeName}' refuses the caller: {problem}." : null;
     }
 
     private async ValueTask<GrpcStatus?> CheckClientAsync(HttpContext context)
