@@ -89,11 +89,15 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 return new NodeStatus(_state, null, _options.ClusterLabel, null, [], [], 0, false, 0, 0);
             NodeContext node = parts.Node;
             var groups = new List<GroupStatus>();
+            GroupId[] stalled = [];
             long tickedAtMs = node.Clock.MonotonicMs;
+            long stalledBeforeMs = tickedAtMs - _options.Raft.ElectionTimeoutMaxMs;
             foreach (GroupReplica replica in parts.Groups.All)
             {
                 groups.Add(replica.Status);
                 tickedAtMs = Math.Min(tickedAtMs, replica.Parts.Status.TickedAtMs);
+                if (replica.Parts.Status.TickedAtMs < stalledBeforeMs && groups[^1].Configuration.Voters.Length > 1)
+                    stalled = [.. stalled, replica.Id];
             }
 
             return new NodeStatus(
@@ -119,6 +123,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 PendingWrites = parts.Storage.Waiting,
                 DiskWaitMs = parts.Storage.WritingMs,
                 StalledMs = Math.Max(0, node.Clock.MonotonicMs - tickedAtMs - _options.Raft.TickMs),
+                StalledGroups = stalled,
             };
         }
     }

@@ -5,6 +5,7 @@ using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Rehearsal;
+using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.AspNetCore.Hosting;
@@ -17,6 +18,7 @@ namespace ReplicatedState.AspNetCore.Hosting;
 internal sealed partial class NodeService(
     NodeConfiguration configuration,
     ReplicatedNode node,
+    IScheduler scheduler,
     ServerEndpoints endpoints,
     PeerServer peers,
     InProcessClient client,
@@ -30,6 +32,9 @@ internal sealed partial class NodeService(
     /// </summary>
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long a thread of the node may still take after the host's timeout. A command or query may hang in it.</summary>
+    private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private Task? _stopping;
@@ -87,6 +92,7 @@ internal sealed partial class NodeService(
             // The host's shutdown timeout (HostOptions.ShutdownTimeout) has expired before the node transferred its leadership.
             // Acknowledged writes are on disk, and the other nodes elect a leader.
             LogShutdownTimeout(configuration.NodeName);
+            (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
         }
 
         client.Client.EndRetries();

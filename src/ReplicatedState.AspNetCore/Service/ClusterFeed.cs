@@ -21,6 +21,7 @@ internal sealed class ClusterFeed : IHostedService
     private readonly Lock _gate = new();
     private readonly List<Channel<LeadershipInfo>> _ofLeadership = [];
     private readonly List<Channel<IReadOnlyList<NodeInfo>>> _ofMembers = [];
+    private bool _wasStalled;
 
     public ClusterFeed(
         ReplicatedNode node,
@@ -39,6 +40,7 @@ internal sealed class ClusterFeed : IHostedService
         node.OnRecordsChanged += () => events.OnChanged(() => node.Status);
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.Status);
+        health.Checking += () => TellOfStalls(node);
         node.OnReplicaChanged = change => events.OnReplicaChanged(configuration.NodeName, change);
         lifetime.ApplicationStarted.Register(() => events.Emit(ConsensusEventKind.NodeStarted, configuration.NodeName));
         lifetime.ApplicationStopping.Register(() =>
@@ -91,6 +93,20 @@ internal sealed class ClusterFeed : IHostedService
     private static bool IsSame(LeadershipInfo last, LeadershipInfo next) =>
         last.Group == next.Group && last.Term == next.Term && last.LeaderId == next.LeaderId && last.CurrentRole == next.CurrentRole
         && last.IsLeader == next.IsLeader;
+
+    /// <summary>A shard that stands still can't report that its groups may have other leaders, nor afterwards that they haven't.</summary>
+    private void TellOfStalls(ReplicatedNode node)
+    {
+        lock (_gate)
+        {
+            NodeStatus status = node.Status;
+            if (status.StalledGroups.Count == 0 && !_wasStalled)
+                return;
+            _wasStalled = status.StalledGroups.Count > 0;
+            foreach (GroupStatus group in status.Groups)
+                Tell(_ofLeadership, () => ClusterReader.LeadershipOf(status, group));
+        }
+    }
 
     private void Tell<T>(List<Channel<T>> readers, Func<T> describe)
     {

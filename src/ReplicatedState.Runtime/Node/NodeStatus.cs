@@ -84,6 +84,9 @@ public sealed record NodeStatus(
 
     /// <summary>For how many milliseconds a group's tick is overdue, because its thread is blocked; 0 if none is.</summary>
     public long StalledMs { get; init; }
+
+    /// <summary>The groups whose shard has stood still for so long that other voters may have elected a leader.</summary>
+    internal IReadOnlyList<Consensus.GroupId> StalledGroups { get; init; } = [];
 }
 
 /// <summary>One member of the cluster as a node sees it.</summary>

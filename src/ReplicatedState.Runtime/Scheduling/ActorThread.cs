@@ -84,20 +84,22 @@ internal sealed class ActorThread : IWakeHandle
     }
 
     /// <summary>Stops the thread, and returns when no turn is running. When called within a turn, that turn is the last one.</summary>
-    public void Stop()
+    public void Stop() => Stop(Timeout.InfiniteTimeSpan);
+
+    /// <summary>Like <see cref="Stop()"/>, but an actor that was woken gets its turn first.</summary>
+    public void Finish(TimeSpan patience)
+    {
+        if (!_stopping)
+            _finishes = true;
+        Stop(patience);
+    }
+
+    private void Stop(TimeSpan patience)
     {
         _stopping = true;
         _alarm.Set();
         if (Thread.CurrentThread != _thread)
-            _thread.Join();
-    }
-
-    /// <summary>Like <see cref="Stop"/>, but an actor that was woken gets its turn first.</summary>
-    public void Finish()
-    {
-        if (!_stopping)
-            _finishes = true;
-        Stop();
+            _thread.Join(patience);
     }
 
     /// <summary>Runs turns on the calling thread if the actor is still parked, and returns how many.</summary>

@@ -10,6 +10,9 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
     private readonly List<ActorThread> _threads = [];
     private bool _disposed;
 
+    /// <summary>How long <see cref="Dispose"/> waits for each thread. As a background thread, a hung one holds no process.</summary>
+    internal TimeSpan Patience { get; set; } = Timeout.InfiniteTimeSpan;
+
     /// <inheritdoc/>
     public IWakeHandle Add(IActor actor)
     {
@@ -58,7 +61,7 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
         }
 
         foreach (ActorThread thread in threads)
-            thread.Finish();
+            thread.Finish(Patience);
     }
 
     private ActorThread? Find(IActor actor) => _threads.FindLast(thread => ReferenceEquals(thread.Actor, actor));

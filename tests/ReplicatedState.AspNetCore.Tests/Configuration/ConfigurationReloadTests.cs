@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Primitives;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.Tests.Endpoints;
@@ -49,6 +51,25 @@ public sealed class ConfigurationReloadTests : IDisposable
 
         Assert.Equal(22, await counter.NextAsync());
         Assert.Equal(2, _messages.All.Count(static message => message.Contains("is invalid", StringComparison.Ordinal)));
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_file_that_changes_while_the_node_starts_is_taken_over()
+    {
+        Write("raft: { snapshot_threshold: 0 }");
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
+        builder.Logging.AddProvider(_messages);
+        builder.AddReplicatedState().AddStateMachine<Counter>();
+        using IHost host = builder.Build();
+        host.Services.GetRequiredService<NodeConfiguration>();
+        IChangeToken change = host.Services.GetRequiredService<IConfiguration>().GetReloadToken();
+        Write("raft: { snapshot_threshold: 5 }");
+        await Eventually.HoldsAsync("the change", () => Task.FromResult(change.HasChanged), () => $"{_messages}");
+
+        await host.StartAsync();
+
+        await LoggedAsync("the node has taken over raft.snapshot_threshold.");
         await host.StopAsync();
     }
 

@@ -1,15 +1,20 @@
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.Tests.Calls;
+using ReplicatedState.AspNetCore.Tests.Observability;
+using ReplicatedState.AspNetCore.Tests.Security;
 using ReplicatedState.Client;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 
@@ -123,6 +128,66 @@ public sealed class HostingTests : IDisposable
 
         Assert.Equal(1, await new CounterClient(client.Machine()).NextAsync());
         await app.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(ClientCertificateMode.NoCertificate)]
+    [InlineData(ClientCertificateMode.AllowCertificate)]
+    public async Task With_mutual_TLS_the_applications_own_endpoint_serves_no_client_without_a_certificate(ClientCertificateMode mode)
+    {
+        using var authority = new TestAuthority();
+        string file = authority.Issue("n1.pem", ["n1"]);
+        using var certificate = X509Certificate2.CreateFromPemFile(file);
+        int port = Ports.Take();
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenLocalhost(port, endpoint => endpoint.UseHttps(
+            new HttpsConnectionAdapterOptions
+            {
+                ServerCertificate = certificate,
+                ClientCertificateMode = mode,
+                ClientCertificateValidation = (presented, _, _) => presented.Issuer == certificate.Issuer,
+            })));
+        builder.AddReplicatedState(consensus =>
+        {
+            Configure(consensus);
+            (consensus.NodeId, consensus.BindPort) = ("n1", port);
+            (consensus.Security.EnableMtls, consensus.Security.CertFile, consensus.Security.CaFile) = (true, file, authority.CaFile);
+        }).AddStateMachine<Counter>();
+        await using WebApplication app = builder.Build();
+        await app.StartAsync();
+
+        await Assert.ThrowsAsync<UnauthenticatedException>(() => NextAsync(""));
+
+        if (mode == ClientCertificateMode.AllowCertificate)
+            Assert.Equal(1, await NextAsync(authority.Issue("billing.pem", ["billing"])));
+        await app.StopAsync();
+
+        async Task<int> NextAsync(string certFile)
+        {
+            await using var client = new ReplicatedStateClient(
+                new() { Endpoints = { $"127.0.0.1:{port}" }, Security = { CaFile = authority.CaFile, CertFile = certFile } });
+            return await new CounterClient(client.Machine()).NextAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_host_ends_after_its_shutdown_timeout_although_the_Raft_loop_hangs()
+    {
+        var computer = new TroubledComputer();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddSingleton<IClock>(computer);
+        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(200));
+        builder.AddReplicatedState(Configure).AddStateMachine<Counter>();
+        IHost host = builder.Build();
+        await host.StartAsync();
+        await host.Services.GetRequiredService<ICounterClient>().NextAsync();
+        using TroubledComputer.Hang hang = computer.HangShards();
+        await hang.Began;
+
+        await host.StopAsync();
+
+        await Task.Run(host.Dispose).WaitAsync(TimeSpan.FromMinutes(1));
     }
 
     [Fact]

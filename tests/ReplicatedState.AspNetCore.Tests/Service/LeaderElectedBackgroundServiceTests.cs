@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.AspNetCore.Tests.Administration;
+using ReplicatedState.AspNetCore.Tests.Observability;
 using ReplicatedState.Integration;
 
 namespace ReplicatedState.AspNetCore.Tests.Service;
@@ -53,6 +54,27 @@ public sealed class LeaderElectedBackgroundServiceTests
 
         Task WorksAsync(ulong term) => Eventually.HoldsAsync(
             $"work in term {term}", () => Task.FromResult(terms.Any(seen => seen >= (long)term)), () => string.Join(", ", terms));
+    }
+
+    [Fact]
+    public async Task Work_ends_while_the_leaders_Raft_loop_stands_still()
+    {
+        var events = new ConcurrentQueue<string>();
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["health.check_interval"] = "50ms");
+        using var work = new Work(trio.Leader.Consensus, "n1", events);
+        await work.StartAsync(CancellationToken.None);
+        await trio.Leader.HoldsAsync("the work", () => HasAsync("n1 works"));
+
+        using (trio.Leader.Computer.HangShards())
+        {
+            await trio.Leader.HoldsAsync("the end of the work", () => HasAsync("n1 ends"));
+            await trio.Leader.HoldsAsync("no leadership", () => Task.FromResult(!trio.Leader.Consensus.IsLeader));
+        }
+
+        await work.StopAsync(CancellationToken.None);
+
+        Task<bool> HasAsync(string text) => Task.FromResult(events.Any(seen => seen.StartsWith(text, StringComparison.Ordinal)));
     }
 
     private static void Register(WebApplicationBuilder builder, string name, ConcurrentQueue<string> events) =>

@@ -28,6 +28,8 @@ internal sealed partial class ConfigurationReload(
     {
         options.Replace(started.Options);
         _registration = ChangeToken.OnChange(configuration.GetReloadToken, Reload);
+        if (source.HasChanged)
+            Reload(); // a start can take long
     }
 
     /// <inheritdoc/>

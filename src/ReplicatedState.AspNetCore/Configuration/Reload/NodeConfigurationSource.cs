@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Primitives;
 
 namespace ReplicatedState.AspNetCore.Configuration;
 
@@ -10,6 +11,15 @@ namespace ReplicatedState.AspNetCore.Configuration;
 internal sealed class NodeConfigurationSource(
     IConfiguration configuration, IReadOnlyList<Action<ConsensusOptions>> code, string contentRoot, bool isSetInCode)
 {
+    private IChangeToken? _firstChange;
+
+    /// <summary>Whether a source has changed since the first reading.</summary>
+    public bool HasChanged => _firstChange?.HasChanged == true;
+
     /// <exception cref="InvalidConfigurationException">The configuration is invalid; the message lists all mistakes.</exception>
-    public NodeConfiguration Read() => NodeConfiguration.Read(configuration, code, contentRoot, isSetInCode);
+    public NodeConfiguration Read()
+    {
+        _firstChange ??= configuration.GetReloadToken();
+        return NodeConfiguration.Read(configuration, code, contentRoot, isSetInCode);
+    }
 }

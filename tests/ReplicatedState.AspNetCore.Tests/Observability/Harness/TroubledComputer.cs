@@ -19,6 +19,14 @@ internal sealed class TroubledComputer : IClock, IDisk
     /// <summary>Runs whenever the wall clock is read, as the Raft loop does in every turn.</summary>
     public Action? OnClock { get; set; }
 
+    /// <summary>Holds the shards' threads in their next turn, as a query that doesn't return would.</summary>
+    public Hang HangShards()
+    {
+        var hang = new Hang();
+        OnClock = hang.Enter;
+        return hang;
+    }
+
     public long WallMs
     {
         get
@@ -57,6 +65,24 @@ internal sealed class TroubledComputer : IClock, IDisk
     public IDisposable Lock(string path) => _disk.Lock(path);
 
     public void Rename(string from, string to) => _disk.Rename(from, to);
+
+    public sealed class Hang : IDisposable
+    {
+        private readonly TaskCompletionSource _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly TaskCompletionSource _ended = new();
+
+        public Task Began => _began.Task;
+
+        public void Enter()
+        {
+            if (Thread.CurrentThread.Name?.Contains("shard", StringComparison.Ordinal) != true)
+                return;
+            _began.TrySetResult();
+            _ended.Task.Wait();
+        }
+
+        public void Dispose() => _ended.TrySetResult();
+    }
 
     private sealed class SyncedFile(IStorageFile file, TroubledComputer computer) : IStorageFile
     {
