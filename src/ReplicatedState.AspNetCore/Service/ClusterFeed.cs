@@ -65,6 +65,13 @@ internal sealed class ClusterFeed : IHostedService
         await foreach (LeadershipInfo next in ReadAsync(_ofLeadership, () => _cluster.Leadership(group), cancellationToken)
             .ConfigureAwait(false))
         {
+            // The reader may see a stall that ends before the next health check, and has to learn of that end too.
+            if (next is { CurrentRole: "leader", IsLeader: false })
+            {
+                lock (_gate)
+                    _wasStalled = true;
+            }
+
             if (last is not null && (next.Group != name || IsSame(last, next)))
                 continue;
             yield return last = next;

@@ -24,10 +24,7 @@ public sealed class ConfigurationReloadTests : IDisposable
     public async Task A_running_node_takes_over_a_changed_file_and_names_the_keys_that_need_a_restart()
     {
         Write("raft: { snapshot_threshold: 0 }");
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
-        builder.Logging.AddProvider(_messages);
-        builder.AddReplicatedState().AddStateMachine<Counter>();
-        using IHost host = builder.Build();
+        using IHost host = BuildHost();
         await host.StartAsync();
         ICounterClient counter = host.Services.GetRequiredService<ICounterClient>();
         ReplicatedNode node = host.Services.GetRequiredService<ReplicatedNode>();
@@ -58,10 +55,7 @@ public sealed class ConfigurationReloadTests : IDisposable
     public async Task A_file_that_changes_while_the_node_starts_is_taken_over()
     {
         Write("raft: { snapshot_threshold: 0 }");
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
-        builder.Logging.AddProvider(_messages);
-        builder.AddReplicatedState().AddStateMachine<Counter>();
-        using IHost host = builder.Build();
+        using IHost host = BuildHost();
         host.Services.GetRequiredService<NodeConfiguration>();
         IChangeToken change = host.Services.GetRequiredService<IConfiguration>().GetReloadToken();
         Write("raft: { snapshot_threshold: 5 }");
@@ -86,6 +80,14 @@ public sealed class ConfigurationReloadTests : IDisposable
     }
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
+
+    private IHost BuildHost()
+    {
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
+        builder.Logging.AddProvider(_messages);
+        builder.AddReplicatedState().AddStateMachine<Counter>();
+        return builder.Build();
+    }
 
     private void Write(string keys) => File.WriteAllText(
         Path.Combine(_root, "consensus.yaml"),

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Tests.Administration;
 using ReplicatedState.AspNetCore.Tests.Observability;
 using ReplicatedState.Integration;
@@ -75,6 +76,28 @@ public sealed class LeaderElectedBackgroundServiceTests
         await work.StopAsync(CancellationToken.None);
 
         Task<bool> HasAsync(string text) => Task.FromResult(events.Any(seen => seen.StartsWith(text, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_watcher_that_saw_a_stall_between_two_health_checks_learns_of_its_end()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["health.check_interval"] = "1d");
+        IConsensusService leader = trio.Leader.Consensus;
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        await using IAsyncEnumerator<LeadershipInfo> changes = leader.WatchLeadershipAsync(patience.Token).GetAsyncEnumerator();
+        using (trio.Leader.Computer.HangShards())
+        {
+            await trio.Leader.HoldsAsync("the stall", () => Task.FromResult(!leader.IsLeader));
+            Assert.True(await changes.MoveNextAsync());
+            Assert.False(changes.Current.IsLeader);
+        }
+
+        await trio.Leader.HoldsAsync("its end", () => Task.FromResult(leader.IsLeader));
+        trio.Leader.Get<HealthMonitor>().Check();
+
+        while (!changes.Current.IsLeader)
+            Assert.True(await changes.MoveNextAsync());
     }
 
     private static void Register(WebApplicationBuilder builder, string name, ConcurrentQueue<string> events) =>
