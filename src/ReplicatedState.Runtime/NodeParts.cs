@@ -128,10 +128,11 @@ internal sealed class NodeParts
             Node, View, Groups, Peers, sender, handshake, queue, reconciler, versions, firstId: services.Entropy.DrawUInt64());
         var router = new FrameRouter(Shards, Groups, new InboundFramePool(slabs), _snapshots, formation, _administrator);
         _receiver = new StreamReceiver(Node, View, Peers, handshake, Addresses, queue, router);
-        _upkeep = new PeerUpkeep(Node, View, Peers, handshake, search, queue, Space, router, services.Transport, new AddressFile(
+        var copies = new CopySearch(View, Addresses, Peers, handshake, services.Transport);
+        _upkeep = new PeerUpkeep(Node, View, Peers, handshake, search, copies, queue, Space, router, services.Transport, new AddressFile(
             services.Disk, directory.AddressesPath));
         Supervisor = new Supervisor(
-            Node, queue, lostEntries, formation, _upkeep, new MemberWatch(Node, View, Groups, Peers, handshake),
+            Node, queue, lostEntries, formation, _upkeep, new MemberWatch(Node, View, Groups, Peers, handshake, Addresses),
             reconciler,
             new ClusterReconciler(Node, View, Machines, Groups, handshake, reconciler, versions, trials, services.Entropy),
             _administrator,

@@ -13,8 +13,11 @@ internal sealed partial class DiscoveryService(
 {
     private readonly DiscoverySection _options = configuration.Options.Discovery;
 
-    /// <inheritdoc/>
-    public override Task StartAsync(CancellationToken cancellationToken)
+    /// <summary>Does nothing: the provider has been running since <see cref="StartWithNodeAsync"/>.</summary>
+    public override Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Starts the provider before the application's services, whose start may wait for a command.</summary>
+    public Task StartWithNodeAsync(CancellationToken cancellationToken)
     {
         if (_options.Type == "custom" && custom is null)
             throw new InvalidConfigurationException(

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Runtime.Node;
@@ -23,6 +24,7 @@ internal sealed partial class NodeService(
     PeerServer peers,
     InProcessClient client,
     ConfigurationReload reload,
+    DiscoveryService discovery,
     IHostApplicationLifetime lifetime,
     ILogger<NodeService> logger) : IHostedLifecycleService
 {
@@ -62,6 +64,7 @@ internal sealed partial class NodeService(
             configuration.Addresses.Peer.ToString(),
             configuration.Addresses.AdvertisedPeer);
         endpoints.Prepare();
+        await discovery.StartWithNodeAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -153,7 +153,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
         services.AddSingleton<ConfigurationReload>();
         services.AddHostedService<NodeService>();
-        services.AddHostedService<DiscoveryService>();
+        services.AddSingleton<DiscoveryService>().AddHostedService(static provider => provider.GetRequiredService<DiscoveryService>());
         services.AddHostedService<DrainSignal>().AddHostedService<SystemdNotifier>();
         services.AddHostedService(static provider => new IdleMemoryRelease(
             provider.GetRequiredService<NodeConfiguration>().Options,

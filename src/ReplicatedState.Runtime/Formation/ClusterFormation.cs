@@ -94,13 +94,15 @@ internal sealed class ClusterFormation(
         }
 
         WaitReason = null;
-        if (node.Identity.AwaitsLog && view.State.ClusterId is not null)
+        if (node.Identity.AwaitsLog && view.State.ClusterId == own)
             SetIdentity(node.Identity with { AwaitsLog = false });
         if (view.State.ClusterId is { } recorded && recorded != own)
             node.Fail(
                 $"The data directory {directory.Path} holds the log of the cluster {recorded}, and its node.json names the cluster {own}: "
-                + "the file came from another node, perhaps with a deployment. "
-                + "Put this node's own node.json back, from a backup or the deployment before.",
+                + (node.Identity.AwaitsLog
+                    ? "this node began to form the first one, and was then added to the second. Empty the directory and readmit the node."
+                    : "the file came from another node, perhaps with a deployment. "
+                        + "Put this node's own node.json back, from a backup or the deployment before."),
                 null);
         else if (nowMs >= _nextOfferMs)
             OfferToEmptyMembers(nowMs);
@@ -203,6 +205,14 @@ internal sealed class ClusterFormation(
 
         if (nodes.Count != names.Count)
             return "not all configured peers are dialled yet.";
+        // A greeting names the members of a cluster that its node has met. The founders themselves have just answered.
+        foreach (Greeting founder in nodes)
+        {
+            if (founder.Others.FirstOrDefault(place => !names.Contains(place.Name)) is { Name: { } member })
+                return $"'{founder.Name}' has met '{member}', which belongs to a cluster with this cluster_id. Recover that cluster; "
+                    + $"or, if it is gone for good, restart '{founder.Name}'.";
+        }
+
         return string.Equals(names[0], node.Options.Name, StringComparison.Ordinal)
             ? null
             : $"'{names[0]}' has the lowest name and forms the cluster.";

@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
+using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Formation;
 
@@ -10,7 +11,8 @@ namespace ReplicatedState.Runtime.Formation;
 /// Logs, once each, that a member has moved, has been away for long or is back, and checks whether this node still belongs to its cluster.
 /// Owned by the supervisor.
 /// </summary>
-internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirectory replicas, PeerRegistry peers, Handshake handshake)
+internal sealed class MemberWatch(
+    NodeContext node, ClusterView view, GroupDirectory replicas, PeerRegistry peers, Handshake handshake, AddressBook book)
 {
     private const int AwayMs = 30_000;
     private readonly HashSet<RaftId> _away = [];
@@ -113,8 +115,10 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
     {
         // The data directory holds a cluster of one, although this node was to be a member of a larger one. It would accept writes that the
         // others never see.
-        if (view.State.Members.Count == 1 && node.Options.Peers.Count > 1 && handshake.Foreign is { } foreign)
-            return $"{foreign} The data directory of this node holds a cluster of its own.";
+        if (view.State.Members.Count == 1 && book.MetForeigner is { } foreign && ShouldBeWith(foreign))
+            return $"ClusterMismatch: node '{foreign.Name}' belongs to the cluster {foreign.Cluster}, this node '{node.Options.Name}' to "
+                + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'. "
+                + "The data directory of this node holds a cluster of its own.";
         string? refusal = null;
         foreach (Peer peer in peers.All)
         {
@@ -125,4 +129,7 @@ internal sealed class MemberWatch(NodeContext node, ClusterView view, GroupDirec
 
         return refusal;
     }
+
+    private bool ShouldBeWith(Greeting foreign) =>
+        node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || foreign.PeerNames.Contains(node.Options.Name);
 }

@@ -10,6 +10,7 @@ internal sealed class AddressBook(NodeContext node)
     private volatile string[] _listed = [];
     private volatile string? _trouble = "discovery hasn't answered yet";
     private volatile Greeting? _metMember;
+    private volatile Greeting? _metForeigner;
 
     /// <summary>The provider's last answer, sorted. It outlasts a failure of the provider.</summary>
     public IReadOnlyList<string> Listed => _listed;
@@ -22,6 +23,9 @@ internal sealed class AddressBook(NodeContext node)
 
     /// <summary>The last node that showed this one that a cluster with its label exists; null if none has since the start.</summary>
     public Greeting? MetMember => _metMember;
+
+    /// <summary>The last such node whose cluster is another one than this node's; null if there was none.</summary>
+    public Greeting? MetForeigner => _metForeigner;
 
     /// <summary>Whether the node misses its cluster or a member, so that new addresses are urgent.</summary>
     public bool IsNeeded { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
@@ -41,7 +45,10 @@ internal sealed class AddressBook(NodeContext node)
     /// <summary>Notes whether a greeting comes from a formed cluster.</summary>
     public void Meet(Greeting other, PeerProof? proof)
     {
-        if (other.Cluster is not null && other.ClusterLabel == node.Options.ClusterLabel && proof?.Proves(other.Name) != false)
-            _metMember = other;
+        if (other.Cluster is null || other.ClusterLabel != node.Options.ClusterLabel || proof?.Proves(other.Name) == false)
+            return;
+        _metMember = other;
+        if (node.Identity.ClusterGuid is { } own && own != other.Cluster)
+            _metForeigner = other;
     }
 }

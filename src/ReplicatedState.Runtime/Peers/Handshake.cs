@@ -18,12 +18,10 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     /// <summary>How every release begins its refusal of a removed node.</summary>
     public const string Removed = "Removed:";
 
-    private readonly ConcurrentDictionary<(RaftId Node, string Address), string> _copies = [];
     private volatile string[] _peerNames = [.. node.Options.Peers.Select(static peer => peer.Name).Order(StringComparer.Ordinal)];
-    private volatile string? _foreign;
 
-    /// <summary>The message about a node of another cluster that has connected; null if none has.</summary>
-    public string? Foreign => _foreign;
+    /// <summary>Nodes that came with the id of a connected member; true once <see cref="CopySearch"/> has found it alive.</summary>
+    public ConcurrentDictionary<(RaftId Node, string Address), bool> Copies { get; } = [];
 
     /// <summary>The log of refusals between this node and others.</summary>
     public RefusalLog Refusals { get; } = new(node.Log);
@@ -95,7 +93,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
         if (identity.ClusterGuid is { } own && other.Cluster is { } theirs)
         {
             if (own != theirs)
-                return _foreign = $"ClusterMismatch: node '{other.Name}' belongs to the cluster {theirs}, "
+                return $"ClusterMismatch: node '{other.Name}' belongs to the cluster {theirs}, "
                     + $"this node '{node.Options.Name}' to {own}; both are labelled '{other.ClusterLabel}'.";
             if (identity.Epoch != other.Epoch)
                 return $"ClusterMismatch: the cluster was recovered by force; node '{other.Name}' is of epoch {other.Epoch}, this node "
@@ -114,25 +112,22 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     {
         if (view.MemberOf(other.Node) is not { } recorded || recorded.PeerAddress == other.PeerAddress)
             return null;
-        if (_copies.TryGetValue((other.Node, other.PeerAddress), out string? known))
-            return known;
-
-        Peer? there = peers.At(recorded.Name, recorded.PeerAddress);
-        if (there?.Greeting is { } member)
-        {
-            if (member.Node != other.Node || member.PeerAddress == other.PeerAddress)
-                return null;
-            return _copies[(other.Node, other.PeerAddress)] =
-                $"SecondNode: two nodes have the identity of '{recorded.Name}' ({other.Node}): one answers at {recorded.PeerAddress}, "
+        if (Copies.GetValueOrDefault((other.Node, other.PeerAddress)))
+            return $"SecondNode: two nodes have the identity of '{recorded.Name}' ({other.Node}): one answers at {recorded.PeerAddress}, "
                 + $"where the member is, and one says that it is at {other.PeerAddress}. The data directory was copied. "
                 + "The first one goes on. Stop the other one, empty its data directory, and add it under a name of its own. "
                 + "If the first one is gone for good, readmit the emptied one: "
                 + $"POST /consensus/cluster/nodes/{Uri.EscapeDataString(other.Name)}/readmit on another node.";
-        }
 
+        Peer? there = peers.At(recorded.Name, recorded.PeerAddress);
         if (there?.IsSilent(node.Clock.MonotonicMs) == true)
             return null;
-        Heard.RememberMove(other);
+        if (there?.Greeting is not { } member)
+            Heard.RememberMove(other);
+        else if (member.Node != other.Node || member.PeerAddress == other.PeerAddress)
+            return null;
+        else
+            Copies.TryAdd((other.Node, other.PeerAddress), false);
         return $"Node '{recorded.Name}' comes from {other.PeerAddress}, and was at {recorded.PeerAddress}. "
             + "It is accepted when nothing has answered at the old address for a moment.";
     }

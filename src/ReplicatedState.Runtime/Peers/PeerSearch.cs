@@ -24,7 +24,8 @@ internal sealed class PeerSearch(NodeContext node, AddressBook book, PeerRegistr
         if (!node.Options.UsesDiscovery)
             return false;
         book.IsNeeded = cluster.Members.IsEmpty || IsAnyPeerSilent();
-        if (!book.IsNeeded)
+        // A node that is alone but expects others also asks: their answers show whether it is in the wrong cluster.
+        if (!book.IsNeeded && !(cluster.Members.Count == 1 && node.Options.ExpectedNodes > 1))
         {
             Close();
             return false;

@@ -19,6 +19,7 @@ internal sealed class PeerUpkeep(
     PeerRegistry peers,
     Handshake handshake,
     PeerSearch search,
+    CopySearch copies,
     SupervisorQueue supervisor,
     DiskSpace space,
     IFrameRouter router,
@@ -26,7 +27,7 @@ internal sealed class PeerUpkeep(
     AddressFile addresses)
 {
     private SystemState? _seen;
-    private int _seenNotRecorded;
+    private List<(string Name, string Address, RaftId Id)> _seenKnown = [];
     private int _seenChanges;
     private List<(string Name, string Address, RaftId Id)> _seenElsewhere = [];
 
@@ -34,6 +35,7 @@ internal sealed class PeerUpkeep(
     public void Look()
     {
         SystemState cluster = view.State;
+        copies.Look();
         if (search.Look(cluster)
             || !ReferenceEquals(cluster, _seen)
             || handshake.Heard.Changes != _seenChanges
@@ -45,12 +47,11 @@ internal sealed class PeerUpkeep(
     private void Follow(SystemState cluster)
     {
         RememberAddresses(cluster);
-        List<Greeting> notRecorded = handshake.Heard.NotRecordedYet(cluster);
+        List<(string Name, string Address, RaftId Id)> known = Recorded(cluster, handshake.Heard.NotRecordedYet(cluster));
         List<(string Name, string Address, RaftId Id)> elsewhere = Elsewhere(cluster);
-        if (ReferenceEquals(cluster, _seen) && notRecorded.Count == _seenNotRecorded && elsewhere.SequenceEqual(_seenElsewhere))
+        if (ReferenceEquals(cluster, _seen) && known.SequenceEqual(_seenKnown) && elsewhere.SequenceEqual(_seenElsewhere))
             return;
-        (_seen, _seenNotRecorded, _seenElsewhere) = (cluster, notRecorded.Count, elsewhere);
-        List<(string Name, string Address, RaftId Id)> known = Recorded(cluster, notRecorded);
+        (_seen, _seenKnown, _seenElsewhere) = (cluster, [.. known], elsewhere);
         // A node that is alone in its cluster but configured with peers also dials those: their answers show whether it is in the wrong
         // cluster.
         if (cluster.Members.Count <= 1)
@@ -62,6 +63,7 @@ internal sealed class PeerUpkeep(
     public void Close()
     {
         search.Close();
+        copies.Close();
         foreach (Peer peer in peers.All)
             peer.Dispose();
     }

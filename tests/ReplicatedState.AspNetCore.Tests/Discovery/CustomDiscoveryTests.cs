@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Tests.Observability;
 
 namespace ReplicatedState.AspNetCore.Tests.Discovery;
@@ -63,6 +65,31 @@ public sealed class CustomDiscoveryTests
 
         await trio.LogsAsync("lists [] in Registry.");
         await trio.LogsAsync("discovery found no address in Registry; waiting");
+    }
+
+    [SkippableFact]
+    public async Task Discovery_runs_while_an_earlier_service_waits_for_a_command_at_its_start()
+    {
+        await using var trio = new DiscoveredTrio("custom", "", ("expected_nodes", "1"));
+        trio.Nodes[0].Discovery = new Listed($"{DiscoveredTrio.Hosts[0]}:{trio.Port}");
+        trio.Nodes[0].AddServices = static services => services.AddHostedService<Seeding>();
+
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        Assert.Equal(7, await trio.Nodes[0].Stock.LastAsync());
+    }
+
+    private sealed class Seeding(IStockClient stock) : IHostedService
+    {
+        public async Task StartAsync(CancellationToken cancellationToken) => await stock.PutAsync(7, cancellationToken);
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+
+    private sealed class Listed(string address) : INodeDiscovery
+    {
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) =>
+            Task.FromResult<IReadOnlyList<string>>([address]);
     }
 
     private sealed record Registry(string Token) : INodeDiscovery

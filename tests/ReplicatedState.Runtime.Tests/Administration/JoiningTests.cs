@@ -58,6 +58,26 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    public void A_member_that_missed_an_addition_follows_the_new_node_to_another_address()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode lagging = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        TestNode newcomer = cluster.AddNewcomer();
+        foreach (TestNode other in cluster.Nodes.Except([newcomer]))
+            cluster.Network.Cut(other.Address, lagging.Address);
+        newcomer.Start();
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        foreach (string address in new[] { "first:2", "second:2" })
+        {
+            newcomer.Kill();
+            newcomer.Options = newcomer.Options with { PeerAddress = address };
+            newcomer.Start();
+
+            cluster.RunUntil(() => lagging.Running!.RunningParts.Peers.At(newcomer.Name, address) is { IsConnected: true });
+        }
+    }
+
+    [Fact]
     public void A_learner_follows_without_a_vote_until_it_is_promoted()
     {
         TestCluster cluster = TestCluster.Formed(3);

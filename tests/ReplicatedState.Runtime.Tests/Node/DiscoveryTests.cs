@@ -54,6 +54,25 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public void Nodes_that_formed_clusters_of_one_report_that_when_discovery_lists_the_others()
+    {
+        TestNode[] nodes = Start(3, expected: 1);
+        foreach (TestNode node in nodes)
+        {
+            Form([node]);
+            node.Kill();
+            node.Options = node.Options with { ExpectedNodes = 3 };
+            node.Start();
+            _cluster.RunUntil(() => node.Leads());
+        }
+
+        List(nodes, nodes);
+
+        _cluster.RunUntil(() =>
+            nodes.All(static node => node.Running!.Status.WaitReason?.Contains("a cluster of its own", StringComparison.Ordinal) == true));
+    }
+
+    [Fact]
     public void A_single_node_forms_its_cluster_only_when_discovery_lists_it()
     {
         TestNode[] nodes = Start(1, expected: 1);

@@ -1,5 +1,7 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Tests.Administration;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -179,6 +181,56 @@ public sealed class FormationTests
             .All(static node => node.Running!.Status.WaitReason?.Contains("holds a cluster of its own", StringComparison.Ordinal) == true));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Wiped_founders_form_no_second_cluster_after_a_later_member_has_greeted_one(bool lowestStartsLast)
+    {
+        TestCluster cluster = Grown(3);
+        TestNode[] founders = [.. cluster.Nodes.Take(3)];
+        foreach (TestNode founder in founders)
+        {
+            founder.Kill();
+            founder.Wipe();
+        }
+
+        foreach (TestNode founder in lowestStartsLast ? Enumerable.Reverse(founders) : founders)
+        {
+            founder.Start();
+            cluster.RunFor(5_000);
+        }
+
+        Assert.All(founders, static founder => Assert.Null(founder.Running!.Status.Identity!.ClusterGuid));
+        Assert.Contains("has met 'n4'", founders[0].Running!.Status.WaitReason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Founders_that_are_wiped_one_after_the_other_form_a_new_cluster()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Kill();
+            node.Wipe();
+            node.Start();
+            cluster.RunFor(5_000);
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+    }
+
+    [Fact]
+    public void A_wiped_only_founder_reports_the_cluster_that_still_counts_it_as_a_member()
+    {
+        TestCluster cluster = Grown(1);
+        TestNode founder = cluster.Nodes[0];
+        founder.Kill();
+        founder.Wipe();
+        founder.Start();
+
+        cluster.RunUntil(() => founder.Running!.Status.WaitReason?.Contains("a cluster of its own", StringComparison.Ordinal) == true);
+    }
+
     [Fact]
     public void A_copy_of_a_members_data_directory_is_refused_while_the_member_is_running()
     {
@@ -207,6 +259,15 @@ public sealed class FormationTests
         original.Start();
         cluster.RunUntil(() => cluster.IsSettled);
         cluster.AssertReplicasBecomeEqual();
+    }
+
+    private static TestCluster Grown(int founders)
+    {
+        TestCluster cluster = TestCluster.Formed(founders);
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        MembershipSteps.Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        return cluster;
     }
 
     /// <summary>

@@ -37,6 +37,25 @@ public sealed class MovedMemberTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Fact]
+    public void A_member_that_moves_before_its_old_connections_time_out_is_not_taken_for_a_copy()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode lost = cluster.Nodes.First(static node => !node.Leads());
+        cluster.Network.Isolate(lost.Address, cluster.Nodes.Select(static node => node.Address));
+        TestNode moved = lost.CopyTo("moved:1");
+        cluster.Nodes.Add(moved);
+        moved.Start();
+        cluster.RunFor(5_000);
+        lost.Kill();
+        cluster.Nodes.Remove(lost);
+
+        cluster.RunUntil(() => cluster.Leader.Running!.Status.Members.Any(static member =>
+            member is { PeerAddress: "moved:1", IsConnected: true }));
+        cluster.AssertReplicasBecomeEqual();
+        Assert.Equal(0, moved.Log.Count("SecondNode"));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]

@@ -34,6 +34,9 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
 
     public INodeDiscovery? Discovery { get; set; }
 
+    /// <summary>Registers the application's services, before the node's.</summary>
+    public Action<IServiceCollection>? AddServices { get; set; }
+
     public TroubledComputer Computer { get; } = new();
 
     public RecordedWarnings Log { get; } = new(LogLevel.Information);
@@ -58,6 +61,7 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
         builder.Services.AddSingleton<IClock>(Computer).AddSingleton<IDisk>(Computer);
         if (Discovery is not null)
             builder.Services.AddSingleton(Discovery);
+        AddServices?.Invoke(builder.Services);
         ReplicatedStateBuilder node = builder.AddReplicatedState();
         _ = isFaulty ? node.AddStateMachine<FaultyStock>(Instance) : node.AddStateMachine<Stock>(Instance);
         _app = builder.Build();
