@@ -103,6 +103,11 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             request.Since = definition.ValidateCommand(new ReadOnlySequence<byte>(request.Payload.Memory));
             return true;
         }
+        catch (ConsensusException) when (replica.LastStatus.HaltReason is { } reason)
+        {
+            // This binary may lack the version in effect, so another node must judge the command.
+            Reject(request, ReplyStatus.MachineHalted, reason);
+        }
         catch (UnknownCommandException unknown)
         {
             Reject(request, ReplyStatus.UnknownCommand, unknown.Message);

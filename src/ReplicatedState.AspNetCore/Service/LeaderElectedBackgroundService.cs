@@ -18,6 +18,8 @@ namespace ReplicatedState.AspNetCore;
 /// </remarks>
 public abstract partial class LeaderElectedBackgroundService : BackgroundService
 {
+    private static readonly TimeSpan StallLookInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly IConsensusService _consensus;
     private readonly ILogger _logger;
 
@@ -36,8 +38,8 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
     protected virtual TimeSpan RetryDelay => TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Does the work. It is called once for each leadership of this node, and again after an exception. It never runs twice at the same
-    /// time in this process: if it ignores the token, the next leadership waits for it.
+    /// Does the work. It is called once for each leadership of this node, and again after an exception or a stall of the node. It never
+    /// runs twice at the same time in this process: if it ignores the token, the next leadership waits for it.
     /// </summary>
     /// <param name="fencingNumber">The term of the leadership. It is higher than that of every earlier leader.</param>
     /// <param name="leadership">Ends with the leadership, and when the application stops.</param>
@@ -58,7 +60,7 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
                 }
 
                 // If the work took long to end, the next leadership may be over already.
-                if (current is null && state.IsLeader && _consensus.IsLeader && _consensus.Term == state.Term)
+                if (current is null && state.IsLeader && await StillLeadsAsync(state.Term, stoppingToken).ConfigureAwait(false))
                     current = new Leadership(this, state.Term, stoppingToken);
             }
         }
@@ -71,6 +73,19 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
             if (current is not null)
                 await current.EndAsync().ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Waits while the Raft loop stalls: the watch doesn't report a stall that ends before the next health check.</summary>
+    private async Task<bool> StillLeadsAsync(ulong term, CancellationToken stoppingToken)
+    {
+        while (!_consensus.IsLeader)
+        {
+            if (_consensus.Role != "leader" || _consensus.Term != term)
+                return false;
+            await Task.Delay(StallLookInterval, TimeProvider.System, stoppingToken).ConfigureAwait(false);
+        }
+
+        return _consensus.Term == term;
     }
 
     private async Task RunAsync(ulong term, CancellationToken leadership)

@@ -209,6 +209,10 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 Preferred.Leave(endpoint);
                 return Retry(_schedule.OnAnotherNode(nodes));
 
+            case ReplyStatus.MachineHalted
+                when IsLocal && Environment.Options.OwnNode is not null && endpoint == Environment.Directory.First:
+                return AttemptOutcome.Failed(End(_lastRefusal!));
+
             case ReplyStatus.MachineHalted:
             case ReplyStatus.Unauthenticated:
                 // Usually every node refuses until an operator acts, so waiting doesn't help. But one node alone may be the cause.

@@ -110,7 +110,14 @@ internal sealed class Administrator(
         }
 
         foreach (OpenOrder open in _open)
-            open.Answer(Stopped());
+        {
+            // The node that passed an order on asks the next leader.
+            open.Answer(open.AskedBy.IsNone && MayGoOn(open)
+                ? new AdministrationOutcome(
+                    AdministrationStatus.OutcomeUnknown, $"{open.Order.Action} was begun, and may go on. {node.StopSentence}")
+                : Stopped());
+        }
+
         _open.Clear();
     }
 
@@ -206,10 +213,14 @@ internal sealed class Administrator(
         if (leader.IsNone || (leader == open.PassedTo && nowMs < open.RepeatAtMs))
             return;
         // A node that received the order before, possibly this same leader, may have carried it out while its answer was lost.
-        bool isRepeated = open.IsBegun || !open.PassedTo.IsNone;
+        bool isRepeated = open.IsBegun = MayGoOn(open);
         open.RepeatAtMs = nowMs + RepeatAfterMs;
-        open.IsBegun = isRepeated;
         open.PassedTo = leader;
+        if (!isRepeated)
+            open.FirstPassedTo = leader;
+        // A leader takes a repeated stepdown for done by the leader before it.
+        if (open.Order.Action == AdministrationAction.TransferLeadership && leader == open.FirstPassedTo)
+            isRepeated = false;
         Send(
             leader,
             AdministrationMessage.Request(
@@ -232,13 +243,15 @@ internal sealed class Administrator(
 
     private AdministrationOutcome Expired(OpenOrder open)
     {
-        if (open.IsBegun || !open.PassedTo.IsNone)
+        if (MayGoOn(open))
             return new AdministrationOutcome(
                 AdministrationStatus.OutcomeUnknown,
                 $"{open.Order.Action} was begun and not seen to end in time. It goes on; asking again joins it.");
         return open.Obstacle ?? new AdministrationOutcome(
             AdministrationStatus.NoLeader, $"Node {node.Options.Name} found no leader in time, so nothing was changed.");
     }
+
+    private static bool MayGoOn(OpenOrder open) => open.IsBegun || !open.PassedTo.IsNone;
 
     private AdministrationOutcome Stopped() => new(AdministrationStatus.NodeStopped, node.StopSentence);
 

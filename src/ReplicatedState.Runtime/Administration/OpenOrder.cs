@@ -31,6 +31,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>The leader that it was passed on to.</summary>
     public RaftId PassedTo { get; set; }
 
+    /// <summary>The first leader that it was passed on to.</summary>
+    public RaftId FirstPassedTo { get; set; }
+
     /// <summary>When the proposal or the message is repeated.</summary>
     public long RepeatAtMs { get; set; }
 

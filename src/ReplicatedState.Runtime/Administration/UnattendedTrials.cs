@@ -10,13 +10,19 @@ namespace ReplicatedState.Runtime.Administration;
 internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
 {
     private const int RepeatAfterMs = 60_000;
+
+    /// <summary>A trial that nobody has asked for this long is void: the activation was put off, and the state has moved on.</summary>
+    private const int StaleAfterMs = 10_000;
     private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
 
     /// <summary>Whether a version may be activated. Begins a trial if there is none.</summary>
     public bool HasPassed(ClusterGroup group, int version, long nowMs)
     {
-        if (!_attempts.TryGetValue(group.Name, out Attempt? last) || last.Trial.Version != version || nowMs >= last.RepeatAtMs)
+        if (!_attempts.TryGetValue(group.Name, out Attempt? last)
+            || last.Trial.Version != version
+            || nowMs >= (last.RepeatAtMs ?? last.AskedAtMs + StaleAfterMs))
             _attempts[group.Name] = last = new Attempt(versions.NewTrial(group, version), ReportAtMs: nowMs + RepeatAfterMs);
+        last.AskedAtMs = nowMs;
 
         if (!last.Trial.Advance(nowMs))
         {
@@ -38,5 +44,8 @@ internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
         return false;
     }
 
-    private sealed record Attempt(VersionTrial Trial, long ReportAtMs, long? RepeatAtMs = null);
+    private sealed record Attempt(VersionTrial Trial, long ReportAtMs, long? RepeatAtMs = null)
+    {
+        public long AskedAtMs { get; set; }
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -100,8 +101,37 @@ public sealed class LeaderElectedBackgroundServiceTests
             Assert.True(await changes.MoveNextAsync());
     }
 
+    [Fact]
+    public async Task Work_begins_after_a_stall_that_only_the_service_has_seen()
+    {
+        var events = new ConcurrentQueue<string>();
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        IConsensusService stalling = DispatchProxy.Create<IConsensusService, StallsOnce>();
+        ((StallsOnce)stalling).Real = node.Consensus;
+        using var work = new Work(stalling, "n1", events);
+
+        await work.StartAsync(CancellationToken.None);
+
+        await node.HoldsAsync("the work", () => Task.FromResult(events.Contains($"n1 works {node.Consensus.Term}")));
+        await work.StopAsync(CancellationToken.None);
+    }
+
     private static void Register(WebApplicationBuilder builder, string name, ConcurrentQueue<string> events) =>
         builder.Services.AddHostedService(provider => new Work(provider.GetRequiredService<IConsensusService>(), name, events));
+
+    public class StallsOnce : DispatchProxy
+    {
+        private bool _hasStalled;
+
+        public IConsensusService? Real { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.Name == $"get_{nameof(IConsensusService.IsLeader)}" && !Interlocked.Exchange(ref _hasStalled, true)
+                ? false
+                : targetMethod.Invoke(Real, args);
+    }
 
     private sealed class BadCallback(IConsensusService consensus, ConcurrentQueue<long> terms)
         : LeaderElectedBackgroundService(consensus, NullLogger.Instance)

@@ -159,6 +159,7 @@ public sealed class LeaderTests
 
         await Assert.ThrowsAsync<MachineHaltedException>(() => client.QueryAsync("of this node", ReadConsistency.Local));
         Assert.Equal("done", await client.QueryAsync("q"));
+        await Assert.ThrowsAsync<MachineHaltedException>(() => client.QueryAsync("still of this node", ReadConsistency.Local));
     }
 
     [Fact]

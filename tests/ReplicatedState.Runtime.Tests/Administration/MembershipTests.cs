@@ -276,10 +276,28 @@ public sealed class MembershipTests
     public void Every_pending_request_ends_when_its_node_stops()
     {
         TestCluster cluster = TestCluster.Formed(3);
-        TestNode asked = cluster.Nodes.First(node => !node.Leads());
+        TestNode asked = cluster.Nodes.First(node => !node.Leads(SystemMachine.MachineName));
         TestNode.Order[] orders = [.. Enumerable.Range(0, 5).Select(_ => asked.Administer(AdministrationAction.AddMember, "n9"))];
         cluster.RunFor(100);
+        TestNode.Order notBegun = asked.Administer(AdministrationAction.AddMember, "n9");
         asked.Kill();
-        Assert.All(orders, order => Assert.Equal((AdministrationStatus.NodeStopped, 1), (order.Outcome!.Status, order.Completions)));
+        Assert.All(orders, order => Assert.Equal((AdministrationStatus.OutcomeUnknown, 1), (order.Outcome!.Status, order.Completions)));
+        Assert.Equal((AdministrationStatus.NodeStopped, 1), (notBegun.Outcome!.Status, notBegun.Completions));
+    }
+
+    [Fact]
+    public void A_stepdown_whose_first_message_is_lost_still_changes_the_leader()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode asked = cluster.Nodes.First(node => node != leader);
+        cluster.Network.Cut(asked.Address, leader.Address);
+        TestNode.Order order = asked.Administer(AdministrationAction.TransferLeadership, group: TestCluster.Machine);
+        cluster.RunFor(100);
+        cluster.Network.Heal();
+
+        Done(cluster, order);
+
+        Assert.False(leader.Leads());
     }
 }

@@ -81,6 +81,9 @@ public sealed class VersionActivationTests
         Assert.Contains("machine version 2 is in effect and this binary has version 1", old.Group()!.HaltReason, StringComparison.Ordinal);
         TestCall local = old.Query(Tally.TotalOf("k1"), ReadConsistency.Local);
         Assert.Equal(ReplyStatus.MachineHalted, local.Status);
+        TestCall unknown = old.Command([0x92, 99]); // this binary can't decode it, as one of a later version
+        cluster.RunUntil(() => unknown.IsComplete);
+        Assert.Equal(ReplyStatus.MachineHalted, unknown.Status);
 
         // With one of the other two stopped, nothing is committed without this node.
         TestNode gone = cluster.Nodes.First(node => node != old && !node.Leads());
@@ -211,6 +214,29 @@ public sealed class VersionActivationTests
 
         Assert.All(cluster.Nodes, node => Assert.Equal((1, null), (node.Group()!.MachineVersion, node.Group()!.HaltReason)));
         Assert.Equal(1, lagging.Log.Count("There is poison in it."));
+    }
+
+    [Fact]
+    public void Automatic_activation_does_not_trust_a_trial_from_before_a_rollback()
+    {
+        TestCluster cluster = OldCluster(auto: true);
+        (TestNode trying, TestNode leader, TestNode last) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        Install<SecondWithMigration>(cluster, trying);
+        Install<SecondWithMigration>(cluster, leader);
+        PoisonWithout(cluster, trying, leader);
+        Run(cluster, Tally.Add(SecondWithMigration.Poison, -1));
+        Install<SecondWithMigration>(cluster, last, settled: false);
+        cluster.RunFor(3_000);
+        Install<First>(cluster, last, settled: false);
+        cluster.RunFor(3_000);
+        cluster.Network.Heal(); // the trial passes
+        cluster.RunFor(20_000);
+        Run(cluster, Tally.Add(SecondWithMigration.Poison, 1));
+
+        Install<SecondWithMigration>(cluster, last, settled: false);
+        cluster.RunFor(10_000);
+
+        Assert.All(cluster.Nodes, node => Assert.Equal((1, null), (node.Group()!.MachineVersion, node.Group()!.HaltReason)));
     }
 
     [Fact]
