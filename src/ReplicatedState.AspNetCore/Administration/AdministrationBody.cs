@@ -1,5 +1,7 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using ReplicatedState.AspNetCore.Configuration;
@@ -100,6 +102,8 @@ internal sealed class AdministrationBody
                 throw new InvalidCommandException(
                     $"The body has an unknown member '{(member.Name.Length <= 64 ? member.Name : member.Name[..64] + "…")}'; "
                     + $"{(known.Length == 0 ? "this route takes none" : $"there are: {string.Join(", ", known)}")}.");
+            if (!Utf8.IsValid(JsonMarshal.GetRawUtf8Value(member.Value)))
+                throw new InvalidCommandException($"The body has a text that is no Unicode: '{member.Name}' must be in UTF-8.");
             if (!_members.TryAdd(name, member.Value.Clone()))
                 throw new InvalidCommandException($"The body has '{member.Name}' twice.");
         }

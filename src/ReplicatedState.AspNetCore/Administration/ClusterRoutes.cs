@@ -82,7 +82,7 @@ internal static class ClusterRoutes
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // The caller has disconnected. A change that was begun continues.
+            await Calls.CallProblem.WriteCancelledAsync(context, !HttpMethods.IsGet(context.Request.Method)).ConfigureAwait(false);
         }
     };
 }

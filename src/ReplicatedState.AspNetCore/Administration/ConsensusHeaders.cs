@@ -32,7 +32,9 @@ internal static class ConsensusHeaders
     private static void Write(HttpContext context)
     {
         NodeStatus status = context.RequestServices.GetRequiredService<ReplicatedNode>().Status;
-        GroupStatus? group = GroupSelection.Main(status.Groups);
+        IQueryCollection query = context.Request.Query;
+        string? named = query.ContainsKey("group") ? query["group"] : query["machine"];
+        GroupStatus? group = status.Groups.FirstOrDefault(running => running.Name == named) ?? GroupSelection.Main(status.Groups);
         LeadershipInfo leadership = ClusterReader.LeadershipOf(status, group);
         IHeaderDictionary headers = context.Response.Headers;
         headers["X-Consensus-Node-ID"] = Encode(context.RequestServices.GetRequiredService<NodeConfiguration>().NodeName);

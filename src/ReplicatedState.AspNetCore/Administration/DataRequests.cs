@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Recovery;
@@ -26,9 +27,8 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
         }
         catch (StorageFailedException failure)
         {
-            // The status is sent already, so only a broken connection tells the caller.
             LogBackupFailed(logger, failure.Message);
-            context.Abort();
+            BrokenAnswer.BreakOff(context);
         }
     }
 

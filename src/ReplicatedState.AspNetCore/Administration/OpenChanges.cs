@@ -46,7 +46,8 @@ internal sealed class OpenChanges
         }
         catch (ConsensusException error)
         {
-            ended = begun with { Status = "failed", Message = "the change has failed", Code = error.Code, Error = error.Message };
+            string message = error.IsAmbiguous ? "the change wasn't seen to end, and may go on" : "the change has failed";
+            ended = begun with { Status = "failed", Message = message, Code = error.Code, Error = error.Message };
         }
 
         lock (_gate)

@@ -52,6 +52,25 @@ internal static class CallProblem
     }
 
     /// <summary>
+    /// Answers a cancelled request. Its caller may still be there, because the host's request timeout cancels it too, and would take an
+    /// empty answer with the default status for success.
+    /// </summary>
+    public static Task WriteCancelledAsync(HttpContext context, bool mayChange)
+    {
+        if (context.Response.HasStarted)
+        {
+            BrokenAnswer.BreakOff(context);
+            return Task.CompletedTask;
+        }
+
+        const string Cause = "The request was cancelled, by its caller or by the application's request timeout.";
+        ConsensusException error = mayChange
+            ? new CommandOutcomeUnknownException($"{Cause} It may still take effect.")
+            : new DeadlineExceededException(Cause);
+        return WriteAsync(context, error, default);
+    }
+
+    /// <summary>
     /// The status of an error: 400 and 404 for invalid calls, 409 for a rejection by the machine, 5xx for errors that the caller can't
     /// correct.
     /// </summary>

@@ -20,10 +20,10 @@ internal sealed class CallService(
     private const string JsonType = "application/json; charset=utf-8";
 
     /// <summary>Handles <c>POST …/apply</c>.</summary>
-    public Task ApplyAsync(HttpContext context) => GuardAsync(context, machine => ApplyAsync(context, machine));
+    public Task ApplyAsync(HttpContext context) => GuardAsync(context, mayChange: true, machine => ApplyAsync(context, machine));
 
     /// <summary>Handles <c>POST …/read</c>.</summary>
-    public Task ReadAsync(HttpContext context) => GuardAsync(context, machine => ReadAsync(context, machine));
+    public Task ReadAsync(HttpContext context) => GuardAsync(context, mayChange: false, machine => ReadAsync(context, machine));
 
     private async Task ApplyAsync(HttpContext context, MachineRegistration machine)
     {
@@ -90,7 +90,7 @@ internal sealed class CallService(
     }
 
     /// <summary>Finds the machine and runs the call. Writes problem details if the call fails.</summary>
-    private async Task GuardAsync(HttpContext context, Func<MachineRegistration, Task> answer)
+    private async Task GuardAsync(HttpContext context, bool mayChange, Func<MachineRegistration, Task> answer)
     {
         MachineRegistration? machine = null;
         try
@@ -114,7 +114,7 @@ internal sealed class CallService(
         }
         catch (OperationCanceledException) when (context.RequestAborted.IsCancellationRequested)
         {
-            // The caller has disconnected.
+            await CallProblem.WriteCancelledAsync(context, mayChange).ConfigureAwait(false);
         }
     }
 

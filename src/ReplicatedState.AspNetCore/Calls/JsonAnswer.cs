@@ -16,6 +16,8 @@ internal static class JsonAnswer
     {
         context.Response.ContentType = contentType;
         context.Response.ContentLength = json.Length;
-        await context.Response.Body.WriteAsync(json, context.RequestAborted).ConfigureAwait(false);
+        // A request whose time is up gets its answer too. If the caller has gone, the server discards it.
+        CancellationToken aborted = context.RequestAborted;
+        await context.Response.Body.WriteAsync(json, aborted.IsCancellationRequested ? default : aborted).ConfigureAwait(false);
     }
 }

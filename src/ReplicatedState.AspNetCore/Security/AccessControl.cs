@@ -21,12 +21,18 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
             context.Response.Headers[HeaderNames.WWWAuthenticate] = "Bearer";
         if (caller is not null)
             context.Features.Set(caller);
-        if (refusal is null)
-            await next(context).ConfigureAwait(false);
-        else
-            await CallProblem.WriteAsync(context, refusal, default).ConfigureAwait(false);
-        if (changesCluster)
-            audit.Record(context, caller?.Name ?? "unknown");
+        int status = StatusCodes.Status500InternalServerError;
+        try
+        {
+            await (refusal is null ? next(context) : CallProblem.WriteAsync(context, refusal, default)).ConfigureAwait(false);
+            if (context.Features.Get<BrokenAnswer>() is null)
+                status = context.Response.StatusCode;
+        }
+        finally
+        {
+            if (changesCluster)
+                audit.Record(context, AuditedName(context, caller), status);
+        }
     }
 
     /// <summary>Why the caller of an admitted request may not make a change that needs a role; null if the caller may.</summary>
@@ -40,6 +46,9 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
         context.Features.Set(caller);
         return caller?.Role >= role;
     }
+
+    private static string AuditedName(HttpContext context, Caller? caller) =>
+        (caller == Caller.Anonymous ? CallerAuthentication.ByApplication(context.User) ?? caller : caller)?.Name ?? "unknown";
 
     private bool IsAuthenticated(HttpContext context) => callers.IsRequired || IsAuthorizedByApplication(context);
 
@@ -75,7 +84,7 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
         if (caller.Role >= role)
             return null;
         return new AccessDeniedException(caller.Role == AccessRole.None
-            ? $"'{caller.Name}' has no role: name it in admin_api.users."
+            ? $"'{caller.Name}' has no role: name it in admin_api.users. A user of the application needs a role claim, in lower case."
             : $"'{caller.Name}' has the role {CallerAuthentication.NameOf(caller.Role)}; this needs {CallerAuthentication.NameOf(role)}.");
     }
 

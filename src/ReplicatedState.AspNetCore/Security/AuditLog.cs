@@ -10,7 +10,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
     private readonly ILogger _logger = loggers.CreateLogger("ReplicatedState.Audit");
 
     /// <summary>Records a request that was answered or refused.</summary>
-    public void Record(HttpContext context, string caller)
+    public void Record(HttpContext context, string caller, int status)
     {
         // A path can contain encoded line breaks, with which a caller could forge further records.
         string path = Uri.EscapeDataString(context.Request.Path.Value ?? "").Replace("%2F", "/", StringComparison.Ordinal);
@@ -18,10 +18,11 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
         if (context.Features.Get<AuditedBody>() is { } body)
             path += $" {body.Json}";
         string address = context.Connection.RemoteIpAddress?.ToString() ?? "";
-        if (context.Response.StatusCode < StatusCodes.Status400BadRequest)
-            LogChanged(_logger, caller, address, context.Request.Method, path, context.Response.StatusCode);
+        caller = caller.ReplaceLineEndings(" ");
+        if (status < StatusCodes.Status400BadRequest)
+            LogChanged(_logger, caller, address, context.Request.Method, path, status);
         else
-            LogRefused(_logger, caller, address, context.Request.Method, path, context.Response.StatusCode);
+            LogRefused(_logger, caller, address, context.Request.Method, path, status);
     }
 
     /// <summary>Other parameters aren't recorded: a caller may have put its key there by mistake.</summary>

@@ -31,7 +31,14 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
         if (!IsRequired)
             return (ByCertificate(connection) is { } named ? named with { Role = AccessRole.Admin } : Caller.Anonymous, "");
         if (CredentialOf(context.Request, out string problem) is { } credential)
-            return await ByCredentialAsync(credential).ConfigureAwait(false);
+        {
+            (Caller? Caller, string) known = await ByCredentialAsync(credential).ConfigureAwait(false);
+            // The token may be meant for a gateway or for the application.
+            return known.Caller is null && context.Request.Headers[KeyHeader] is [{ } key] && key.Trim() != credential
+                ? await ByCredentialAsync(key.Trim()).ConfigureAwait(false)
+                : known;
+        }
+
         if (connection is { Names.Count: > 0, Problem: { } flaw })
             problem = $"The caller isn't recognised: {flaw}.";
         else if (proof is not null)
@@ -114,7 +121,7 @@ internal sealed class CallerAuthentication(NodeConfiguration configuration, Live
     }
 
     /// <summary>A user whom the application's own authentication has recognised, with one of the roles.</summary>
-    private static Caller? ByApplication(ClaimsPrincipal user)
+    public static Caller? ByApplication(ClaimsPrincipal user)
     {
         if (user.Identity is not { IsAuthenticated: true })
             return null;

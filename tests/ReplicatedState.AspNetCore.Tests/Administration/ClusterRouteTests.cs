@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using ReplicatedState.AspNetCore.Tests.Calls;
 using Reply = ReplicatedState.AspNetCore.Tests.Administration.ShopCluster.Reply;
 
 namespace ReplicatedState.AspNetCore.Tests.Administration;
@@ -43,6 +44,20 @@ public sealed class ClusterRouteTests
             "a further removal to find no node",
             async () => (await cluster.SendAsync(HttpMethod.Delete, "n1", "cluster/nodes/n4")).Status == HttpStatusCode.NotFound,
             "n1");
+    }
+
+    [Fact]
+    public async Task The_headers_describe_the_group_that_the_request_names()
+    {
+        await using ShopCluster cluster = await ShopCluster.FormAsync(
+            machines: static node => node.AddStateMachine<Shop>("north").AddStateMachine<Shop>("south"));
+        Reply main = await cluster.GetAsync("n1", "leader");
+        string other = ShopCluster.Founders.First(name => name != main.Headers.GetValueOrDefault("X-Consensus-Leader-ID"));
+        await cluster.PostAsync("n1", "leader/transfer?group=north", $$"""{"target_node_id": "{{other}}"}""");
+
+        Reply north = await cluster.GetAsync("n1", "leader?group=north");
+
+        Assert.Equal(other, north.Headers["X-Consensus-Leader-ID"]);
     }
 
     [Fact]

@@ -2,11 +2,14 @@ using System.Net;
 using System.Security.Claims;
 using System.Text;
 using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using ReplicatedState.Integration.Nodes;
 using Answer = ReplicatedState.AspNetCore.Tests.Calls.ShopNode.Answer;
 
 namespace ReplicatedState.AspNetCore.Tests.Calls;
@@ -105,6 +108,39 @@ public sealed class CallRouteTests
         Assert.Equal((HttpStatusCode.NotFound, "CONSENSUS_UNKNOWN_MACHINE"), (unknown.Status, unknown["code"].GetString()));
         Assert.Equal(
             "This node hosts no machine named 'nroth' (did you mean 'north'?); there are: 'north', 'south'.", unknown["error"].GetString());
+    }
+
+    [Theory]
+    [InlineData("/consensus/apply", """{"type": "Receive", "payload": {"article": "ink", "count": 5}}""", true)]
+    [InlineData("/consensus/read", Read, false)]
+    [InlineData("/consensus/cluster/nodes", """{"node_id": "n9", "address": "127.0.0.1", "port": 1}""", true)]
+    public async Task A_request_that_the_hosts_timeout_cancels_is_no_success(string route, string body, bool isAmbiguous)
+    {
+        // The other founder never starts, so there is no leader.
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        builder.Services.AddRequestTimeouts(static options => options.DefaultPolicy = new() { Timeout = TimeSpan.FromMilliseconds(300) });
+        (int http, DirectoryInfo data) = (Ports.Take(), Directory.CreateTempSubdirectory("timeout-"));
+        builder.AddReplicatedState(consensus =>
+        {
+            (consensus.NodeId, consensus.HttpPort, consensus.Storage.Path, consensus.Storage.LowSpace) = ("n1", http, data.FullName, 0);
+            foreach (string name in (string[])["n1", "n2"])
+                consensus.Peers.Add(new PeerEntry { Id = name, Address = "127.0.0.1", Port = Ports.Take() });
+        }).AddStateMachine<Shop>();
+        await using WebApplication app = builder.Build();
+        app.UseRequestTimeouts();
+        app.MapReplicatedState();
+        app.MapReplicatedStateCalls();
+        await app.StartAsync();
+        using var client = new HttpClient();
+
+        using HttpResponseMessage answer = await client.PostAsync(
+            $"http://127.0.0.1:{http}{route}", new StringContent(body, Encoding.UTF8, "application/json"));
+
+        Assert.Equal(HttpStatusCode.GatewayTimeout, answer.StatusCode);
+        Assert.Equal(isAmbiguous, (bool)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["ambiguous"]!);
+        await app.StopAsync();
+        data.Delete(recursive: true);
     }
 
     /// <summary>Accepts requests with the right password.</summary>

@@ -55,6 +55,8 @@ public sealed class DashboardAccessTests
         Assert.Equal(HttpStatusCode.Forbidden, await PostAsync(("Origin", "https://another.example")));
         Assert.Equal(HttpStatusCode.OK, await PostAsync(("Sec-Fetch-Site", "same-origin"), ("Origin", "https://proxy.example")));
         Assert.Equal(HttpStatusCode.OK, await PostAsync(("Sec-Fetch-Site", "cross-site"), ("X-API-Key", Key)));
+        Assert.Equal(HttpStatusCode.Unauthorized, await PostAsync(("Authorization", "Bearer for-the-gateway")));
+        Assert.Equal(HttpStatusCode.OK, await PostAsync(("Authorization", "Bearer for-the-gateway"), ("X-API-Key", Key)));
 
         async Task<HttpStatusCode> PostAsync(params (string Name, string Value)[] headers)
         {
