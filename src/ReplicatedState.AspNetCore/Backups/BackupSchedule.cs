@@ -36,6 +36,9 @@ internal sealed partial class BackupSchedule(
     /// <summary>Whether the last attempt failed, and no backup has appeared since. Any thread.</summary>
     public bool IsFailing => _isFailing;
 
+    /// <summary>How long an attempt may take. It doubles when that wasn't enough, so that a slow target succeeds in the end.</summary>
+    internal TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(30);
+
     private long IntervalMs => (long)_options.Interval.TotalMilliseconds;
 
     private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMsMax);
@@ -47,7 +50,8 @@ internal sealed partial class BackupSchedule(
             try
             {
                 await Task.Delay(LookInterval, TimeProvider.System, stoppingToken).ConfigureAwait(false);
-                await LookAsync(_target, stoppingToken).ConfigureAwait(false);
+                if (clock.MonotonicMs >= _retryAtMs && IsDue())
+                    await AttemptAsync(_target, stoppingToken).ConfigureAwait(false);
             }
             catch (Exception) when (stoppingToken.IsCancellationRequested)
             {
@@ -68,11 +72,32 @@ internal sealed partial class BackupSchedule(
             ? options.Folder
             : throw new InvalidConfigurationException("Invalid configuration: backup.interval is set, and backup.folder is missing."));
 
+    /// <summary>
+    /// Reports and cancels an attempt that takes too long. If the target ignores that, as a hung mount does, no second attempt begins: each
+    /// would hold a thread and the log.
+    /// </summary>
+    private async Task AttemptAsync(IBackupTarget target, CancellationToken stoppingToken)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
+        CancellationToken token = attempt.Token;
+        Task look = Task.Run(() => LookAsync(target, token), CancellationToken.None);
+        await look.WaitAsync(Patience, TimeProvider.System, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!look.IsCompleted && !stoppingToken.IsCancellationRequested)
+        {
+            _isFailing = true;
+            LogFailed($"It hasn't ended within {Patience.TotalMinutes:0.#} minutes, and is cancelled. Does the target hang?");
+            Patience = TimeSpan.FromTicks(Math.Min(2 * Patience.Ticks, TimeSpan.TicksPerDay));
+        }
+
+        if (!look.IsCompleted)
+            await attempt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // At a shutdown too, so that the attempt can remove its partial file. The host's timeout limits that wait.
+        await look.ConfigureAwait(false);
+    }
+
     private async Task LookAsync(IBackupTarget target, CancellationToken cancellationToken)
     {
-        if (clock.MonotonicMs < _retryAtMs
-            || !IsDue()
-            || node.Status is not { WaitReason: null, Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status
+        if (node.Status is not { WaitReason: null, Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status
             || status.Groups.Any(static group => group.Leader.IsNone))
             return;
         _dueSinceMs ??= clock.MonotonicMs;
@@ -137,9 +162,15 @@ internal sealed partial class BackupSchedule(
     {
         if (_options.Retention == TimeSpan.Zero)
             return;
-        long beforeMs = clock.WallMs - (long)_options.Retention.TotalMilliseconds;
-        foreach (ListedBackup expired in await catalog.FindExpiredAsync(own, beforeMs, keep: 1, cancellationToken).ConfigureAwait(false))
+        long retentionMs = (long)_options.Retention.TotalMilliseconds;
+        BackupSummary newest = own[^1].Summary!;
+        // This node's clock may be far ahead. Log time is the median of the voters' clocks, but stands still without commands.
+        long logMs = node.Status.Members.Count > 1 ? newest.Groups.Max(static group => group.LastMs) : clock.WallMs;
+        foreach (ListedBackup expired in
+            await catalog.FindExpiredAsync(own, clock.WallMs - retentionMs, keep: 1, cancellationToken).ConfigureAwait(false))
         {
+            if (expired.Summary!.SavedAtMs >= logMs - retentionMs && newest.IsAheadOf(expired.Summary))
+                continue;
             await target.DeleteAsync(expired.Name, cancellationToken).ConfigureAwait(false);
             LogDeleted(expired.Name);
         }

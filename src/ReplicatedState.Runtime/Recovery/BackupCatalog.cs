@@ -34,7 +34,7 @@ internal sealed class BackupCatalog(IBackupTarget target)
     /// <summary>
     /// The backups from before a time, except for the newest <paramref name="keep"/> of each cluster. Those are read in full, so that a
     /// damaged backup never displaces a good one. A file without a readable summary never expires: it may be of a later release.
-    /// Nor does one with later entries than those that stay.
+    /// Nor does one with later entries than those that stay, or another name of one that stays, to which a link may lead.
     /// </summary>
     public async Task<IReadOnlyList<ListedBackup>> FindExpiredAsync(
         IEnumerable<ListedBackup> backups, long beforeMs, int keep, CancellationToken cancellationToken)
@@ -48,11 +48,15 @@ internal sealed class BackupCatalog(IBackupTarget target)
             var kept = new List<BackupSummary>();
             while (kept.Count < keep && left.TryPop(out ListedBackup? newest))
             {
-                if (await ReadAsync(newest.Name, checksAll: true, cancellationToken).ConfigureAwait(false) is { Summary: { } intact })
+                if (!IsKept(newest)
+                    && await ReadAsync(newest.Name, checksAll: true, cancellationToken).ConfigureAwait(false) is { Summary: { } intact })
                     kept.Add(intact);
             }
 
-            expired.AddRange(left.Where(backup => IsOld(backup) && !kept.All(backup.Summary!.IsAheadOf)).Reverse());
+            expired.AddRange(left.Where(backup => IsOld(backup) && !IsKept(backup) && !kept.All(backup.Summary!.IsAheadOf)).Reverse());
+
+            bool IsKept(ListedBackup backup) =>
+                kept.Exists(same => same.Node == backup.Summary!.Node && same.SavedAtMs == backup.Summary.SavedAtMs);
         }
 
         return expired;

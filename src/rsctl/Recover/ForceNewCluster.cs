@@ -46,7 +46,7 @@ internal static class ForceNewCluster
                 return ExitCode.NotConfirmed;
             }
 
-            begun = true;
+            begun = recovery.Plan.IsUnfinished || acceptEmpty || !recovery.Plan.Groups.Any(static group => group.IsEmpty);
             recovery.Carry(acceptEmpty);
             (printer.IsJson ? Console.Error : Console.Out).WriteLine(
                 $"Done. Start '{recovery.Plan.Node}'; then empty the other members' data directories and add them as new nodes.");

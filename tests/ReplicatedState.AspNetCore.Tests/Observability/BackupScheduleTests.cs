@@ -61,6 +61,41 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_whose_clock_is_far_ahead_deletes_no_earlier_state()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(Schedule);
+        ObservedNode wrong = trio.Nodes[1];
+        await wrong.HoldsAsync("a backup", async () => await wrong.MetricAsync("backup_age_seconds") is not null);
+        string first = Files()[0];
+        await trio.Leader.Stock.PutAsync(1);
+
+        // The second backup begins after the pruning that follows the first.
+        foreach (int hours in (int[])[100, 200])
+        {
+            Pass(hours, wrong);
+            await SavesAsync(wrong);
+        }
+
+        Assert.Contains(first, Files());
+    }
+
+    [Fact]
+    public async Task A_target_that_hangs_is_reported_and_its_call_is_cancelled()
+    {
+        var target = new HangingTarget();
+        await using WebApplication host = HostWith(target);
+        BackupSchedule schedule = host.Services.GetRequiredService<BackupSchedule>();
+        schedule.Patience = TimeSpan.FromMilliseconds(100);
+        await host.StartAsync();
+
+        await Eventually.HoldsAsync("the failure", () => Task.FromResult(schedule.IsFailing && target.IsCancelled), static () => "");
+
+        target.Answer.SetResult([]);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_schedule_without_a_folder_is_refused()
     {
         await using WebApplication host = HostWith(null);
@@ -104,5 +139,27 @@ public sealed class BackupScheduleTests : IDisposable
         await node.HoldsAsync("a backup", async () => await node.MetricAsync("backup_age_seconds") < HourMs / 1000
             && node.Log.Messages.Any(line => line.Contains($"Saved the backup {Path.GetFileName(Files()[^1])}")));
         return Files()[^1];
+    }
+
+    /// <summary>Ignores the token, as a hung mount does.</summary>
+    private sealed class HangingTarget : IBackupTarget
+    {
+        private CancellationToken _token;
+
+        public TaskCompletionSource<IReadOnlyList<string>> Answer { get; } = new();
+
+        public bool IsCancelled => _token.IsCancellationRequested;
+
+        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
+        {
+            _token = cancellationToken;
+            return Answer.Task;
+        }
+
+        public Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken) => throw new IOException();
+
+        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => throw new IOException();
+
+        public Task DeleteAsync(string name, CancellationToken cancellationToken) => throw new IOException();
     }
 }

@@ -25,6 +25,12 @@ public sealed class BackupCatalogTests : IDisposable
         Assert.Equal("oldest", await ExpiredAsync(long.MaxValue, keep: 2));
         Assert.Equal("oldest", await ExpiredAsync(all[^3].Summary!.SavedAtMs, keep: 1));
 
+        // A second name, as a link gives it, neither displaces the file nor counts twice.
+        File.Copy(PathOf("good"), PathOf("latest"));
+        all = await catalog.ListAsync(default);
+        Assert.Equal("oldest older", await ExpiredAsync(long.MaxValue, keep: 1));
+        Assert.Equal("oldest", await ExpiredAsync(long.MaxValue, keep: 2));
+
         void Save(string name)
         {
             cluster.RunFor(100);
