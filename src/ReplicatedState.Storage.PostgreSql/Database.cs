@@ -26,8 +26,9 @@ internal sealed class Database : IDisposable
         settings.Pooling = settings.Multiplexing = settings.Enlist = false;
         settings.Timeout = settings.CommandTimeout = (int)Math.Ceiling(options.CommandTimeout.TotalSeconds);
         settings.CancellationTimeout = -1; // a timeout breaks the connection at once
+        // "primary" would include a read-only one.
         // Npgsql refuses anything but "any" for a single host. The store itself waits while that host is a standby.
-        settings.TargetSessionAttributes = settings.Host!.Contains(',', StringComparison.Ordinal) ? "primary" : "any";
+        settings.TargetSessionAttributes = settings.Host!.Contains(',', StringComparison.Ordinal) ? "read-write" : "any";
         Schema = schema;
         ReconnectTimeout = options.ReconnectTimeout;
         Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";

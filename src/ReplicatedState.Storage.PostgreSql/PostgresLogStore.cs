@@ -25,6 +25,7 @@ public sealed class PostgresLogStore : ILogStore
     private readonly Session _reader;
     private Dictionary<GroupId, PostgresGroup> _groups = [];
     private long _unsyncedBytes;
+    private int _writerConnections;
     private volatile StorageFailedException? _failure;
     private volatile bool _disposed;
 
@@ -208,6 +209,11 @@ public sealed class PostgresLogStore : ILogStore
         lock (_readerGate)
         {
             ThrowIfUnusable();
+            // A former primary may keep its sessions and answer with rows that have been replaced since.
+            int connections = _writer.Connections;
+            if (connections != _writerConnections)
+                _reader.Dispose();
+            _writerConnections = connections;
             try
             {
                 List<Entry> entries = [];

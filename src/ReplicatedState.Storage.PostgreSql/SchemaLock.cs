@@ -19,6 +19,8 @@ internal sealed class SchemaLock(Database database)
     /// <exception cref="StorageFailedException">Another process has the lock.</exception>
     public void Take(NpgsqlConnection connection)
     {
+        // A login may switch to the schema's owner, which can neither see nor end the login's sessions.
+        connection.Execute("SET ROLE NONE");
         // The server may not know yet that the previous connection is gone. The start time tells its session from a reused process id.
         const string Terminate = "count(pg_terminate_backend(pid)) > 0 FROM pg_stat_activity WHERE pid = $1 AND backend_start = $2";
         if (_ownSession is { } previous && connection.Holds(Terminate, previous.Process, previous.Start))
@@ -26,6 +28,7 @@ internal sealed class SchemaLock(Database database)
         _ownSession = connection.Query(
             "SELECT pid, backend_start FROM pg_stat_activity WHERE pid = pg_backend_pid()",
             static row => (row.GetInt32(0), row.GetDateTime(1)))[0];
+        connection.Execute("RESET ROLE");
 
         // The keepalives free the lock of a host that has lost its power.
         connection.Execute(

@@ -21,7 +21,17 @@ internal sealed class SchemaWriter : IDisposable
     private readonly SchemaLock _lock;
     private readonly Session _session;
     private SchemaLink? _link;
+
+    /// <summary>The count on the server, as last seen. It may include commits that a synchronous standby lacks.</summary>
     private long _transactions;
+
+    /// <summary>The count of the last commit that succeeded. No server may have less.</summary>
+    private long _confirmed;
+
+    /// <summary>The highest count that was sent. None is used twice, so a former primary can't match a later commit by chance.</summary>
+    private long _sent;
+    private int _connections;
+    private bool _isNewConnection;
     private bool _isOpen;
     private string? _warning;
 
@@ -29,11 +39,14 @@ internal sealed class SchemaWriter : IDisposable
     {
         _directory = directory;
         _link = link;
-        _transactions = link?.Transactions ?? 0;
+        _confirmed = link?.Transactions ?? 0;
         _database = database;
         _lock = new SchemaLock(database);
         _session = new Session(database, Prepare, logger);
     }
+
+    /// <summary>On how many connections the writer has committed, each perhaps to another server. Any thread.</summary>
+    public int Connections => Volatile.Read(ref _connections);
 
     /// <summary>Takes the schema over, or creates it, and lets the caller read it.</summary>
     public void Open(Action<NpgsqlConnection> read)
@@ -59,7 +72,7 @@ internal sealed class SchemaWriter : IDisposable
     /// <summary>Checks that a server has this log with all its commits, and returns its row. Any thread.</summary>
     public (long WriterId, long Transactions) Check(NpgsqlConnection connection)
     {
-        long known = Volatile.Read(ref _transactions);
+        long known = Volatile.Read(ref _confirmed);
         if (connection.Query("SELECT format FROM log", static row => row.GetInt32(0)) is not [Format])
             throw Refusal("has another format. Start the release that wrote it.");
         (long logId, long writerId, long transactions) = connection.Query(
@@ -90,7 +103,8 @@ internal sealed class SchemaWriter : IDisposable
 
     private void SaveLink()
     {
-        SchemaLink link = _link! with { Transactions = _transactions, Schema = _database.Schema };
+        // The next process doesn't know which counts were sent, so it must refuse a server that lacks even unconfirmed ones.
+        SchemaLink link = _link! with { Transactions = Math.Max(_link.Transactions, _transactions), Schema = _database.Schema };
         if (link != _link)
             link.Write(_directory);
         _link = link;
@@ -111,7 +125,7 @@ internal sealed class SchemaWriter : IDisposable
         if (connection.Holds("to_regclass('log') IS NULL"))
             Create(connection);
         (long writerId, long transactions) = Check(connection);
-        if (_isOpen && (writerId != _writerId || transactions > _transactions + 1))
+        if (_isOpen && (writerId != _writerId || transactions > _sent))
             throw TakenOver();
         // After a forced recovery, the old identity with the new log would lead beside the old cluster.
         if (connection.Holds("linked > $1 FROM log", _link!.Transactions))
@@ -121,7 +135,10 @@ internal sealed class SchemaWriter : IDisposable
                 + $"or restore the schema of the same moment. {Database.WayOut}");
         }
 
-        Volatile.Write(ref _transactions, transactions);
+        (_transactions, _sent) = (transactions, Math.Max(_sent, transactions));
+        if (!_isOpen)
+            Volatile.Write(ref _confirmed, transactions);
+        _isNewConnection = true;
     }
 
     private void Create(NpgsqlConnection connection)
@@ -129,7 +146,7 @@ internal sealed class SchemaWriter : IDisposable
         // The search path hides a schema that the role may not use.
         if (connection.Holds("count(*) > 0 FROM pg_namespace WHERE nspname = $1 AND current_schema() IS NULL", _database.Schema))
             throw Refusal("can't be used: permission denied. Connect with the role that owns it.");
-        if (_transactions > 0)
+        if (_confirmed > 0)
         {
             throw Refusal(
                 $"holds no log, but the data directory {_directory.Path} had one in the schema {Sql.Quote(_link!.Schema)}. "
@@ -156,10 +173,11 @@ internal sealed class SchemaWriter : IDisposable
         using var batch = new NpgsqlBatch(connection);
         batch.Add("BEGIN ISOLATION LEVEL READ COMMITTED");
         NpgsqlBatchCommand count = batch.Add(
-            "UPDATE log SET transactions = transactions + 1, linked = greatest(linked, $3) WHERE writer_id = $1 AND transactions = $2",
+            "UPDATE log SET transactions = $4, linked = greatest(linked, $3) WHERE writer_id = $1 AND transactions = $2",
             _writerId,
             _transactions,
-            groups.Count > 0 ? _link!.Transactions : 0);
+            groups.Count > 0 ? _link!.Transactions : 0,
+            ++_sent);
         foreach (PostgresGroup group in groups)
         {
             GroupTable.Save(batch, group);
@@ -175,7 +193,9 @@ internal sealed class SchemaWriter : IDisposable
         // If the wait for a synchronous standby is cancelled, COMMIT succeeds with a warning.
         if (_warning is not null)
             throw new TimeoutException(_warning);
-        Volatile.Write(ref _transactions, _transactions + 1);
+        Volatile.Write(ref _confirmed, _transactions = _sent);
+        if (Interlocked.Exchange(ref _isNewConnection, false))
+            Interlocked.Increment(ref _connections);
     }
 
     private StorageFailedException TakenOver() =>

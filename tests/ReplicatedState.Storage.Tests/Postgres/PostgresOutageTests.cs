@@ -146,6 +146,61 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(store));
     }
 
+    [SkippableFact]
+    public async Task A_failover_to_the_synchronous_standby_repeats_the_commit_that_only_the_primary_had()
+    {
+        const string Waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+        using PostgresLogStore store = Open();
+        object? confirmed = InSchema("SELECT transactions FROM log");
+        Task sync;
+        using (Set("synchronous_standby_names", "absent"))
+        {
+            Server.Execute("CHECKPOINT; CHECKPOINT");
+            sync = Task.Run(() => Add(store, "a"));
+            object first = WaitFor(Waiting);
+            Server.Execute($"SELECT pg_terminate_backend({first})");
+            object second = WaitFor($"{Waiting} AND pid <> {first}");
+            // The lock is requested first, so the store reads the schema only when it is as the standby has it.
+            Task failover = Task.Run(() => InSchema(
+                "BEGIN; SET LOCAL synchronous_commit = local; LOCK TABLE log; "
+                + $"DELETE FROM entries; DELETE FROM groups; UPDATE log SET transactions = {confirmed}; COMMIT"));
+            WaitFor("SELECT pid FROM pg_stat_activity WHERE wait_event = 'relation'");
+            Server.Execute($"SELECT pg_terminate_backend({second})");
+            await failover;
+        }
+
+        await sync;
+        Assert.Equal("a", Letters(store));
+    }
+
+    [SkippableFact]
+    public void Reads_leave_their_connection_when_the_writer_has_connected_again()
+    {
+        const string Reader = "SELECT pid FROM pg_stat_activity WHERE application_name = 'moved' AND query LIKE 'SELECT index,%'";
+        Options.ConnectionString += ";Application Name=moved";
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+        object before = WaitFor(Reader);
+        Server.Execute(
+            $"SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE application_name = 'moved' AND pid <> {before}");
+        Add(store, "b");
+
+        Assert.Equal("ab", Letters(store));
+        Assert.NotNull(Server.Execute($"{Reader} AND pid <> {before}"));
+    }
+
+    [SkippableFact]
+    public void Of_several_hosts_none_is_chosen_that_is_read_only()
+    {
+        Options.ReconnectTimeout = TimeSpan.Zero;
+        string host = new Npgsql.NpgsqlConnectionStringBuilder(Options.ConnectionString).Host!;
+        Options.ConnectionString += $";Host={host},{host}";
+        Open().Dispose();
+        Options.ConnectionString += ";Options=-c default_transaction_read_only=on";
+        Refuses("suitable host", () => Open());
+    }
+
     private object WaitFor(string query)
     {
         object? found = null;

@@ -76,6 +76,19 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
     }
 
     [SkippableFact]
+    public void A_login_may_switch_to_the_role_that_owns_the_schema()
+    {
+        Server.Execute("CREATE ROLE owner; CREATE ROLE rotated LOGIN PASSWORD 'secret' IN ROLE owner; ALTER ROLE rotated SET role = owner");
+        Server.Execute($"CREATE SCHEMA {Options.Schema} AUTHORIZATION owner");
+        Options.ConnectionString += ";Username=rotated;Password=secret";
+        using PostgresLogStore store = Open();
+        EndSessions();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+        Assert.Equal("owner", InSchema("SELECT relowner::regrole::text FROM pg_class WHERE oid = 'entries'::regclass"));
+    }
+
+    [SkippableFact]
     public void A_role_without_rights_is_not_told_that_the_log_is_lost()
     {
         Open().Dispose();
