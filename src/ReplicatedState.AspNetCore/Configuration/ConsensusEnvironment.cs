@@ -37,7 +37,12 @@ internal sealed class ConsensusEnvironmentProvider(IDictionary variables) : Conf
     public override void Load()
     {
         Data = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-        foreach (DictionaryEntry variable in variables)
+        // The table's own order differs from start to start, and the last variable of a key counts.
+        foreach (DictionaryEntry variable in variables.Keys.Cast<string>()
+            .Select(name => new DictionaryEntry(name, variables[name]))
+            .OrderBy(static variable => variable.Value is not (null or ""))
+            .ThenBy(static variable => !((string)variable.Key).Contains("__", StringComparison.Ordinal))
+            .ThenBy(static variable => (string)variable.Key, StringComparer.Ordinal))
         {
             string name = (string)variable.Key;
             // Two underscores after the prefix are the ordinary form of the section "consensus", which the host reads itself.

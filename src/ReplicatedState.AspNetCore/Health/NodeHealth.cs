@@ -1,4 +1,5 @@
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 
@@ -57,7 +58,7 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
 
-    private static string? GroupFailure(GroupStatus group, NodeStatus status)
+    private string? GroupFailure(GroupStatus group, NodeStatus status)
     {
         if (group.Quarantine is { } quarantine)
             return quarantine;
@@ -67,6 +68,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return $"Group '{group.Name}' has no leader that this node knows of.{DisconnectedMembers(status)}";
         if (group is { IsLeaderSilent: true, Role: RaftRole.Leader })
             return $"This node leads group '{group.Name}', but no majority has stored an entry of its term.{DisconnectedMembers(status)}";
+        if (group.Role == RaftRole.Leader && !configuration.Options.Raft.CheckQuorum && !GroupSelection.HasQuorum(group))
+            return $"This node leads group '{group.Name}', but no majority answers.{DisconnectedMembers(status)}";
         if (group.IsLeaderSilent)
             return $"This node has received nothing from '{group.LeaderName}', the leader of group '{group.Name}', "
                 + $"for {group.LeaderSilenceMs / 1000} s.";

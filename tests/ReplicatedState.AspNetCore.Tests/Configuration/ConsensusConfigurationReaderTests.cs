@@ -6,6 +6,15 @@ namespace ReplicatedState.AspNetCore.Tests.Configuration;
 public sealed class ConsensusConfigurationReaderTests
 {
     [Fact]
+    public void A_short_name_overrides_the_long_one_in_any_order()
+    {
+        (string, string)[] both = [("CONSENSUS_STORAGE_PATH", "/short"), ("CONSENSUS_STORAGE__PATH", "/long")];
+
+        Assert.Equal("/short", Configured.Environment(both).Options.Storage.Path);
+        Assert.Equal("/short", Configured.Environment(both[1], both[0]).Options.Storage.Path);
+    }
+
+    [Fact]
     public void An_empty_configuration_is_valid()
     {
         Configured configured = Configured.Json("{}").Accepted();

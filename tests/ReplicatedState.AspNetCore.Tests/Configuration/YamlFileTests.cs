@@ -16,6 +16,10 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n  node_id: n1\nraft:\n  pre_vote: no\n", "line 3: 'raft' doesn't stand inside")]
     [InlineData("consensus:\n  node_id: n1\n  cluster_id: c\n  raft:\n\tpre_vote: no\n", "line 5: the line is indented with a tab")]
     [InlineData("consensus:\n  node_id: n1\n  http_port: 1\n  cluster_id: c\n\tbind_port: 2\n", "line 5: the line is indented with a tab")]
+    [InlineData("consensus:\n  security: { cluster_token:0123456789 }\n", "line 2: the key 'cluster_token' needs a colon and a space")]
+    [InlineData("consensus:\n  security:\n    cluster_token: !Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
+    [InlineData("consensus:\n  security:\n    cluster_token: &Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
+    [InlineData("consensus:\n  security:\n    cluster_token: !file /run/secrets/token\n", "line 3: YAML reads '!' and '&'")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
 
@@ -103,8 +107,9 @@ public sealed class YamlFileTests
 
     [Theory]
     [InlineData("consensus:\n  raft:\n    pre_vote: ${MISSING}\n", "line 3: the environment variable MISSING isn't set")]
-    [InlineData("consensus:\n  node_id: ${NAME\n", "line 2: '${NAME' has a '${' without a '}'")]
-    [InlineData("consensus:\n  node_id: ${NA ME}\n", "line 2: '${NA ME}' is no variable")]
+    [InlineData("consensus:\n  node_id: ${NAME\n", "line 2: the value has a '${' without a '}'")]
+    [InlineData("consensus:\n  node_id: ${NA ME}\n", "line 2: a '${' begins no variable")]
+    [InlineData("consensus:\n  election:\n    preferred_zones: [a, b\n  raft:\n    pre_vote: true\n", "isn't closed")]
     [InlineData("consensus:\n  node_id: a\n  raft:\n  NodeId: b\n", "line 4: the key 'NodeId' is there twice, first in line 2")]
     [InlineData("Logging:\n  A: 1\n  a: 2\n", "line 3: the key 'a' is there twice, first in line 2")]
     [InlineData("consensus:\n\tnode_id: a\n", "line 2: the line is indented with a tab")]

@@ -25,6 +25,19 @@ public sealed class ProbeTests
     }
 
     [Fact]
+    public async Task A_leader_that_never_steps_down_is_not_ready_without_a_majority()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["raft.check_quorum"] = "false");
+        await trio.Leader.Stock.PutAsync(1);
+
+        await trio.Nodes[1].StopAsync();
+        await trio.Nodes[2].StopAsync();
+
+        await trio.Leader.AnswersAsync("health/ready", Fails);
+    }
+
+    [Fact]
     public async Task A_node_without_a_quorum_stays_live_and_is_healthy_only_after_enough_checks()
     {
         await using var trio = new ObservedTrio();

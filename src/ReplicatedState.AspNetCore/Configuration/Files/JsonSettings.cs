@@ -28,6 +28,10 @@ internal static class JsonSettings
             string cause = error.Message.Split(" LineNumber:")[0].TrimEnd('.');
             throw ConfigurationText.Mistake(file, (int)(error.LineNumber ?? 0) + 1, cause, error);
         }
+        catch (InvalidOperationException error)
+        {
+            throw ConfigurationText.Mistake(file, LineOf(reader, utf8), "a text has an escape that is no Unicode character", error);
+        }
     }
 
     private static SettingNode ReadNode(ref Utf8JsonReader reader, byte[] utf8)

@@ -105,6 +105,8 @@ internal sealed class SettingValues
         var seen = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
         foreach (SettingEntry entry in map.Entries)
         {
+            if (isOurs && entry.Value is SettingText { Text: null } && entry.Key.Split(':', '=') is [var key, _, ..] && IsKey(path, key))
+                throw Mistake(entry.Line, $"the key '{key}' needs a colon and a space before its value");
             if (!seen.TryAdd(IdentityOf(entry), entry.Line))
                 throw Mistake(
                     entry.Line, $"the key '{entry.Key}' is there twice, first in line {seen[IdentityOf(entry)]}: remove one of them");
@@ -120,6 +122,9 @@ internal sealed class SettingValues
         string IdentityOf(SettingEntry entry) => isOurs ? KeyName.Normalize(entry.Key) : entry.Key;
         string PathOf(SettingEntry entry) => path.Length == 0 ? entry.Key : ConfigurationPath.Combine(path, entry.Key);
     }
+
+    private static bool IsKey(string section, string key) =>
+        Paths.Contains(KeyName.NormalizePath(string.Join('.', section.Split(':').SkipWhile(IsSection).Append(key))));
 
     private string Expand(string text, int line)
     {

@@ -11,6 +11,7 @@ internal static class VariableExpansion
     private const string DefaultMark = ":-";
 
     /// <exception cref="FormatException">A variable isn't set and has no default, or the text isn't of that form.</exception>
+    /// <remarks>No message quotes the text, which may be a secret.</remarks>
     public static string Expand(string text, Func<string, string?> valueOf)
     {
         int dollar = text.IndexOf('$', StringComparison.Ordinal);
@@ -44,8 +45,7 @@ internal static class VariableExpansion
         int mark = reference.IndexOf(DefaultMark, StringComparison.Ordinal);
         string name = mark < 0 ? reference : reference[..mark];
         if (name.Length == 0 || !name.All(static character => char.IsAsciiLetterOrDigit(character) || character == '_'))
-            throw new FormatException(
-                $"'${{{reference}}}' is no variable: write ${{NAME}} or ${{NAME:-default}}, and $$ for a dollar that stays");
+            throw new FormatException("a '${' begins no variable: write ${NAME} or ${NAME:-default}, and $$ for a dollar that stays");
         string? value = valueOf(name);
         if (mark >= 0)
             return string.IsNullOrEmpty(value) ? Expand(reference[(mark + DefaultMark.Length)..], valueOf) : value;
@@ -64,6 +64,6 @@ internal static class VariableExpansion
                 return at;
         }
 
-        throw new FormatException($"'{text}' has a '${{' without a '}}': write ${{NAME}}, and $$ for a dollar that stays");
+        throw new FormatException("the value has a '${' without a '}': write ${NAME}, and $$ for a dollar that stays");
     }
 }

@@ -33,6 +33,12 @@ internal sealed class YamlSettings
         {
             throw reader.Explain(error);
         }
+        catch (InvalidOperationException error)
+        {
+            // The scanner throws this, without a place, for a line that is indented too little within brackets.
+            int line = (int)(reader._parser.Current?.Start.Line ?? 1);
+            throw ConfigurationText.Mistake(file, line, "a '[' or '{' isn't closed, here or in a line nearby", error);
+        }
     }
 
     private SettingNode? ReadDocument()
@@ -63,6 +69,10 @@ internal sealed class YamlSettings
         if (start is AnchorAlias alias)
             return _anchors.GetValueOrDefault(alias.Value.Value)
                 ?? throw Mistake(line, $"'*{alias.Value.Value}' refers to an anchor '&{alias.Value.Value}', and none ends above this line");
+        // The text may be a secret, so the message doesn't quote it.
+        if (start is Scalar { Style: ScalarStyle.Plain } plain
+            && (plain.Tag is { IsEmpty: false, IsLocal: true } || (!plain.Anchor.IsEmpty && plain.Value.Length == 0)))
+            throw Mistake(line, "YAML reads '!' and '&' at the start of a value as a tag or an anchor: put the value in quotes");
         SettingNode node = start switch
         {
             Scalar scalar => new SettingText(line, IsOpen(scalar) ? null : scalar.Value),

@@ -43,6 +43,7 @@ spec:
   # This number alone changes no voters: also change CONSENSUS_PEERS, and run rsctl member add or remove.
   replicas: 3
   # By default, Kubernetes would wait for pod 0, and pod 0 for the others. Updates still replace one pod at a time.
+  # They don't wait for a lower pod that is down, so update only while all are ready.
   podManagementPolicy: Parallel
   selector:
     matchLabels: { app: replicated-service }
