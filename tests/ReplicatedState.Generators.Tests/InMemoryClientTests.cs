@@ -36,6 +36,15 @@ public sealed class InMemoryClientTests
     }
 
     [Fact]
+    public async Task A_timer_without_a_delay_fires_before_the_next_command()
+    {
+        TimerId timer = await _client.RemindAsync(TimeSpan.Zero, "now");
+
+        Assert.False(await _client.ForgetAsync(timer));
+        Assert.Equal(["now"], await _client.SomeAsync(0));
+    }
+
+    [Fact]
     public async Task Exceptions_of_timers_commands_are_recorded_for_the_test()
     {
         await _client.FailLaterAsync(TimeSpan.FromSeconds(1));

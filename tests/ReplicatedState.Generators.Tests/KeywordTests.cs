@@ -6,6 +6,29 @@ namespace ReplicatedState.Generators.Tests;
 public sealed class KeywordTests
 {
     [Fact]
+    public void A_parameter_can_have_the_name_of_the_calls_id()
+    {
+        const string Source = """
+            [ReplicatedStateMachine("doors")]
+            public sealed partial class Doors
+            {
+                [Command] public uint Open(uint Id) => Id;
+                [Query] public string Name(string Id) => Id;
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var doors = new InMemoryDoorsClient();
+                    return $"{doors.OpenAsync(7).AsTask().Result} {doors.NameAsync("a").AsTask().Result}";
+                }
+            }
+            """;
+        Assert.Equal("7 a", Trial.Run(Source));
+    }
+
+    [Fact]
     public void Commands_arguments_and_state_can_have_the_names_of_keywords()
     {
         const string Source = """

@@ -12,13 +12,14 @@ internal sealed class Body
     private readonly Dictionary<ILocalSymbol, IOperation> _sources = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<ILocalSymbol, IOperation> _copied = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ILocalSymbol> _sorted = new(SymbolEqualityComparer.Default);
+    private readonly List<(ILocalSymbol Local, IOperation Assignment)> _copies = [];
+    private readonly HashSet<ISymbol> _assigned = new(SymbolEqualityComparer.Default);
 
     public Body(ISymbol owner, IOperation block, SourceValues? source = null)
     {
         Source = source;
         Owner = owner;
         Block = block;
-        var assigned = new HashSet<ILocalSymbol>(SymbolEqualityComparer.Default);
         foreach (IOperation operation in block.DescendantsAndSelf())
         {
             switch (operation)
@@ -27,8 +28,13 @@ internal sealed class Body
                     when declarator.GetVariableInitializer()?.Value is { } value:
                     _values[local] = value;
                     break;
-                case ISimpleAssignmentOperation { Target: ILocalReferenceOperation target }:
-                    assigned.Add(target.Local);
+                case ISimpleAssignmentOperation { Target: ILocalReferenceOperation target } assignment:
+                    _assigned.Add(target.Local);
+                    if (IsCopyOf(target.Local, assignment.Value))
+                        _copies.Add((target.Local, assignment));
+                    break;
+                case ISimpleAssignmentOperation { Target: IParameterReferenceOperation target }:
+                    _assigned.Add(target.Parameter);
                     break;
                 case IForEachLoopOperation loop:
                     foreach (ILocalSymbol element in loop.Locals)
@@ -52,7 +58,7 @@ internal sealed class Body
         }
 
         // Variables that are assigned later aren't traced.
-        foreach (ILocalSymbol local in assigned)
+        foreach (ILocalSymbol local in _assigned.OfType<ILocalSymbol>())
             _values.Remove(local);
     }
 
@@ -66,6 +72,16 @@ internal sealed class Body
 
     /// <summary>The value of a variable that is assigned only in its declaration.</summary>
     public IOperation? ValueOf(ILocalSymbol local) => _values.TryGetValue(local, out IOperation? value) ? value : null;
+
+    /// <summary>Whether a variable or parameter gets another value after its first.</summary>
+    public bool IsAssigned(ISymbol variable) => _assigned.Contains(variable);
+
+    /// <summary>Whether a variable has got a copy of its own value before this use, in the same or an enclosing block.</summary>
+    public bool HoldsCopy(ILocalReferenceOperation use) => _copies.Exists(copy =>
+        SymbolEqualityComparer.Default.Equals(copy.Local, use.Local)
+        && copy.Assignment.Syntax.Span.End <= use.Syntax.SpanStart
+        && copy.Assignment.Parent?.Parent is IBlockOperation block
+        && block.Syntax.Span.Contains(use.Syntax.Span));
 
     /// <summary>The object from which a loop variable was taken, or a variable that a call such as TryGetValue sets.</summary>
     public IOperation? SourceOf(ILocalSymbol local) => _sources.TryGetValue(local, out IOperation? source) ? source : null;
@@ -89,11 +105,19 @@ internal sealed class Body
                 case IParenthesizedOperation parenthesized:
                     operation = parenthesized.Operand;
                     break;
+                case ITranslatedQueryOperation query:
+                    operation = query.Operation;
+                    break;
                 default:
                     return operation;
             }
         }
     }
+
+    private static bool IsCopyOf(ILocalSymbol local, IOperation value) =>
+        Unwrap(value) is ICollectionExpressionOperation or IObjectCreationOperation or IWithOperation
+            or IInvocationOperation { TargetMethod.Name: "ToArray" or "ToList" }
+        && value.Descendants().OfType<ILocalReferenceOperation>().Any(used => SymbolEqualityComparer.Default.Equals(used.Local, local));
 
     private void NoteSort(IInvocationOperation call)
     {

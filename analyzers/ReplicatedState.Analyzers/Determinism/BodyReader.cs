@@ -34,7 +34,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         return facts;
     }
 
-    private static bool IsDeclaredSafe(ISymbol owner)
+    public static bool IsDeclaredSafe(ISymbol owner)
     {
         for (ISymbol? symbol = owner; symbol is not null and not INamespaceSymbol; symbol = symbol.ContainingSymbol)
         {
@@ -70,7 +70,9 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 Use(invocation.TargetMethod, invocation, facts);
                 HashCodes.Inspect(invocation, body, facts);
                 TextHazards.Inspect(invocation, facts);
+                UtcDates.InspectParsing(invocation, facts);
                 UnorderedEnumeration.Inspect(invocation, body, facts);
+                HashedValues.InspectEvent(invocation, body, facts);
                 break;
             case IMethodReferenceOperation reference:
                 Use(reference.Method, reference, facts);
@@ -78,13 +80,12 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             case IObjectCreationOperation creation:
                 if (creation.Constructor is { } constructor)
                     Use(constructor, creation, facts);
-                TextHazards.Inspect(creation, facts);
                 UnorderedEnumeration.Inspect(creation, body, facts);
                 break;
             case IPropertyReferenceOperation property:
                 UseProperty(property, facts);
                 UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);
-                StaticState.Inspect(property, facts);
+                StaticState.Inspect(property, body, facts);
                 break;
             case IArrayElementReferenceOperation element:
                 UnorderedAccess.Inspect(element, element.ArrayReference, element.Indices.FirstOrDefault(), body, facts);
@@ -100,7 +101,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 break;
             case IFieldReferenceOperation field:
                 UseField(field, facts);
-                StaticState.Inspect(field, facts);
+                StaticState.Inspect(field, body, facts);
                 break;
             case IEventReferenceOperation @event:
                 Check(@event.Event, @event, facts);
@@ -111,11 +112,14 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             case IUnaryOperation { OperatorMethod: { } unary }:
                 Use(unary, operation, facts);
                 break;
+            case ICompoundAssignmentOperation { OperatorMethod: { } compound }:
+                Use(compound, operation, facts);
+                break;
+            case IIncrementOrDecrementOperation { OperatorMethod: { } increment }:
+                Use(increment, operation, facts);
+                break;
             case IConversionOperation { OperatorMethod: { } conversion }:
                 Use(conversion, operation, facts);
-                break;
-            case ICollectionExpressionOperation collection:
-                TextHazards.Inspect(collection, facts);
                 break;
             case ISpreadOperation spread:
                 UnorderedEnumeration.Inspect(spread, body, facts);
@@ -139,10 +143,11 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 BroadCatch.Inspect(clause, facts);
                 break;
             case IReturnOperation { ReturnedValue: { } returned }:
-                UnorderedEnumeration.InspectResult(returned, body, facts);
+                HashedValues.InspectResult(returned, body, facts);
                 break;
         }
 
+        SortOrders.Inspect(operation, facts);
         StateWrites.Inspect(operation, body, facts);
         OutsideObjects.Inspect(operation, facts);
         ReplacedComparer.Inspect(operation, body, facts);
@@ -211,7 +216,10 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
 
     private SymbolEntry FindEntry(ISymbol symbol) =>
         project.Find(symbol)
-        ?? (symbol.Locations.Any(static location => location.IsInSource) ? default : HazardousSymbols.BuiltIn.Find(symbol) ?? default);
+        ?? (symbol.Locations.Any(static location => location.IsInSource)
+            ? default
+            // A constant, such as HttpStatusCode.OK, does nothing of what its namespace does.
+            : HazardousSymbols.BuiltIn.Find(symbol, onlyByName: symbol is IFieldSymbol { IsConst: true }) ?? default);
 
     /// <summary>The name of a listed symbol in messages.</summary>
     private static string Name(ISymbol symbol) =>

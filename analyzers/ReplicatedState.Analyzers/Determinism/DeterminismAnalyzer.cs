@@ -47,8 +47,8 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             || !Machines.In(context.Compilation, context.CancellationToken).Any())
             return;
         var bodies = new ConcurrentDictionary<ISymbol, BodyFacts>(SymbolEqualityComparer.Default);
-        var reader = new BodyReader(
-            HazardousSymbols.OfProject(ProjectLines(context.Options, context.CancellationToken)), new SourceValues(context.Compilation));
+        var source = new SourceValues(context.Compilation);
+        var reader = new BodyReader(HazardousSymbols.OfProject(ProjectLines(context.Options, context.CancellationToken)), source);
 
         context.RegisterOperationBlockAction(block =>
         {
@@ -73,7 +73,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                     .OrderBy(static machine => machine.ToDisplayString(), StringComparer.Ordinal)];
             var graph = new CallGraph(bodies);
             ReportHazards(end, graph, bodies, machines);
-            ReportWrites(end, graph, machines);
+            ReportWrites(end, graph, machines, new IndirectWrites(source));
             ReportWaits(end, graph, machines);
         });
     }
@@ -133,14 +133,24 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         }
     }
 
-    private static void ReportWrites(CompilationAnalysisContext context, CallGraph graph, INamedTypeSymbol[] machines)
+    private static void ReportWrites(
+        CompilationAnalysisContext context, CallGraph graph, INamedTypeSymbol[] machines, IndirectWrites indirect)
     {
         foreach (Reached reached in graph.Reach(Queries(machines)))
         {
-            foreach (StateWrite write in reached.Facts.Writes
-                .Where(static write => write.Member.ContainingType.HasAttribute(KnownNames.MachineAttribute)))
-                context.ReportDiagnostic(
-                    Diagnostic.Create(CorrectnessRules.QueryWrites, write.Location, write.Member.Name, reached.DescribeCallChain()));
+            context.CancellationToken.ThrowIfCancellationRequested();
+            Report(reached.Facts.Writes, isCertain: true);
+            Report(indirect.In(reached.Body), isCertain: false);
+
+            void Report(IEnumerable<StateWrite> writes, bool isCertain)
+            {
+                foreach (StateWrite write in writes
+                    .Where(static write => write.Member.ContainingType.HasAttribute(KnownNames.MachineAttribute)))
+                {
+                    var hazard = new Hazard(CorrectnessRules.QueryWrites, write.Location, write.Member.Name, "", isCertain);
+                    context.ReportDiagnostic(hazard.ToDiagnostic(reached.DescribeCallChain()));
+                }
+            }
         }
     }
 

@@ -41,7 +41,9 @@ internal sealed class HazardousSymbols
     }
 
     /// <summary>The entry for a symbol; null if there is none.</summary>
-    public SymbolEntry? Find(ISymbol symbol)
+    /// <param name="symbol">The symbol.</param>
+    /// <param name="onlyByName">Whether entries for its type and its namespace don't count.</param>
+    public SymbolEntry? Find(ISymbol symbol, bool onlyByName = false)
     {
         symbol = symbol.OriginalDefinition;
         if (symbol.GetDocumentationCommentId() is { } id)
@@ -52,6 +54,8 @@ internal sealed class HazardousSymbols
                 return overloads;
         }
 
+        if (onlyByName)
+            return null;
         for (INamedTypeSymbol? type = symbol as INamedTypeSymbol ?? symbol.ContainingType; type is not null; type = type.ContainingType)
         {
             if (_entries.TryGetValue(type.OriginalDefinition.GetDocumentationCommentId() ?? "", out SymbolEntry ofType))

@@ -1,8 +1,6 @@
 using System;
 using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Model;
 using ReplicatedState.Generators.Parsing;
@@ -61,7 +59,7 @@ internal static class HiddenCollection
             return IsFixed(held.Type) ? $"holds {WithArticle(name)}, which a snapshot can't refill" : null;
 
         // The initial collection of a restored machine, if it can be cleared and refilled.
-        ITypeSymbol? first = model.Refill != CollectionRefill.Never && HasInitializer(member)
+        ITypeSymbol? first = model.Refill != CollectionRefill.Never && StateParser.HasInitializer(member)
             ? body.Source?.InitialOf(member).Select(static value => Body.Unwrap(value.Value)?.Type).FirstOrDefault()
             : null;
         if (IsFixed(first) || KindOf(first) == Kind.Unknown)
@@ -88,20 +86,6 @@ internal static class HiddenCollection
         + declared.ToShortName().Substring(declared.ToShortName().IndexOf('<'));
 
     private static string WithArticle(string name) => ("AEIOUaeiou".IndexOf(name[0]) >= 0 ? "an " : "a ") + name;
-
-    /// <summary>
-    /// Whether the existing collection determines the comparer, and not the snapshot. The generator decides it in the same way.
-    /// </summary>
-    private static bool HasInitializer(ISymbol member) =>
-        member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null }
-        || member.DeclaringSyntaxReferences.Select(static reference => reference.GetSyntax()).Any(static syntax =>
-            (syntax as VariableDeclaratorSyntax)?.Initializer?.Value is { } field && !IsNullOrDefault(field)
-            || (syntax as PropertyDeclarationSyntax)?.Initializer?.Value is { } property && !IsNullOrDefault(property));
-
-    private static bool IsNullOrDefault(ExpressionSyntax value) =>
-        value is PostfixUnaryExpressionSyntax { Operand: { } operand }
-            ? IsNullOrDefault(operand)
-            : value.IsKind(SyntaxKind.NullLiteralExpression) || value.IsKind(SyntaxKind.DefaultLiteralExpression);
 
     private static bool IsSet(ITypeSymbol? type) => KindOf(type) is Kind.HashSet or Kind.SortedSet;
 

@@ -114,6 +114,10 @@ internal sealed class LoopOrder
         _ => false,
     };
 
+    /// <summary>Whether a reference means the same place for every element, unlike an indexer or a member of what it returns.</summary>
+    private static bool IsVariable(IOperation reference) =>
+        reference is ILocalReferenceOperation or IMemberReferenceOperation { Instance: IInstanceReferenceOperation };
+
     private static ISymbol? SymbolOf(IOperation? reference) => Body.Unwrap(reference) switch
     {
         ILocalReferenceOperation local => local.Local,
@@ -125,9 +129,11 @@ internal sealed class LoopOrder
     {
         IOperation value = Body.Unwrap(assignment.Value)!;
         bool keyed = assignment.Target is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
-            && IsKeyed(indexer.Instance?.Type);
+            && UnorderedSources.IsKeyed(indexer.Instance?.Type);
         bool extremum = value is IInvocationOperation { TargetMethod: { Name: "Max" or "Min", ContainingType.Name: "Math" } };
-        if (keyed || extremum)
+        if (keyed && value.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)))
+            _reason = $"'{assignment.Target.Syntax}' gets a value that depends on the position of the element";
+        else if (keyed || extremum)
             _accumulates = true;
         else if (assignment.Target is IArrayElementReferenceOperation or IPropertyReferenceOperation { Property.IsIndexer: true }
             && MentionsOwn(assignment.Target))
@@ -149,7 +155,7 @@ internal sealed class LoopOrder
             return;
         }
 
-        if (call.Instance is { } instance && (IsOwn(instance) || IsKeyed(instance.Type) || IsSortedLater(instance)))
+        if (call.Instance is { } instance && (IsOwn(instance) || UnorderedSources.IsKeyed(instance.Type) || IsSortedLater(instance)))
         {
             _accumulates |= StateWrites.IsMutator(call) || method.ReturnsVoid;
             return;
@@ -184,8 +190,6 @@ internal sealed class LoopOrder
 
     private bool IsSortedLater(IOperation instance) =>
         Body.Unwrap(instance) is ILocalReferenceOperation local && _body.IsSorted(local.Local);
-
-    private static bool IsKeyed(ITypeSymbol? type) => UnorderedSources.IsHashTable(type) || UnorderedSources.IsSorted(type);
 
     /// <summary>
     /// Whether the changed object belongs to the current element: a variable of the loop, or something that is reached through one.

@@ -58,7 +58,7 @@ internal static class ObjectRoots
                     return new ObjectRoot(null, local, levels);
                 case IParameterReferenceOperation { Parameter: { } parameter }:
                     return new ObjectRoot(null, parameter, levels);
-                case IInvocationOperation call when ElementMethods.Contains(call.TargetMethod.Name) && IsOfFramework(call.TargetMethod):
+                case IInvocationOperation call when ReturnsElement(call.TargetMethod):
                     levels++;
                     operation = UnorderedSources.Source(call);
                     break;
@@ -75,6 +75,8 @@ internal static class ObjectRoots
 
         return default;
     }
+
+    public static bool ReturnsElement(IMethodSymbol method) => ElementMethods.Contains(method.Name) && IsOfFramework(method);
 
     public static bool IsOfFramework(ISymbol method) =>
         method.ContainingNamespace?.ToDisplayString() is { } space

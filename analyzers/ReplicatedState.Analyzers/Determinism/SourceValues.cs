@@ -12,6 +12,7 @@ internal sealed class SourceValues(Compilation compilation)
 {
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _initial = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _returned = new(SymbolEqualityComparer.Default);
+    private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
 
     /// <summary>
     /// The values of a field or property in a new object: what constructors assign, or else its initializer. Empty if the value is null.
@@ -55,16 +56,17 @@ internal sealed class SourceValues(Compilation compilation)
             if (syntax is null || !compilation.ContainsSyntaxTree(syntax.SyntaxTree))
                 continue;
 
-            // This is called for few members only: those that a command replaces as a whole. So few files need a semantic model.
+            // This is called for a part of what commands and queries reach, so few files need a semantic model.
 #pragma warning disable RS1030
-            IOperation? operation = compilation.GetSemanticModel(syntax.SyntaxTree).GetOperation(syntax);
+            IOperation? operation = _models.GetOrAdd(syntax.SyntaxTree, tree => compilation.GetSemanticModel(tree)).GetOperation(syntax);
 #pragma warning restore RS1030
             if (operation is not null)
                 yield return new Body(symbol, operation, this);
         }
     }
 
-    private static bool IsInFunction(IOperation operation)
+    /// <summary>Whether an operation belongs to a lambda or a local function.</summary>
+    public static bool IsInFunction(IOperation operation)
     {
         for (IOperation? parent = operation.Parent; parent is not null; parent = parent.Parent)
         {

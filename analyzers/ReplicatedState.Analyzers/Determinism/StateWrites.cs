@@ -35,7 +35,10 @@ internal static class StateWrites
             IInvocationOperation invocation when IsMutator(invocation) => invocation.Instance,
             _ => null,
         };
-        return changed is null ? null : MemberOf(changed, body);
+        IOperation? holder = changed == operation
+            ? (changed as IMemberReferenceOperation)?.Instance ?? (changed as IArrayElementReferenceOperation)?.ArrayReference
+            : changed;
+        return changed is null || (holder is ILocalReferenceOperation local && body.HoldsCopy(local)) ? null : MemberOf(changed, body);
     }
 
     /// <summary>Whether a reference is assigned, incremented, or passed by ref or out.</summary>

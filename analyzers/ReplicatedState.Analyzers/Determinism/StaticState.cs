@@ -11,18 +11,18 @@ namespace ReplicatedState.Analyzers.Determinism;
 /// </summary>
 internal static class StaticState
 {
-    public static void Inspect(IFieldReferenceOperation reference, BodyFacts facts)
+    public static void Inspect(IFieldReferenceOperation reference, Body body, BodyFacts facts)
     {
         IFieldSymbol field = reference.Field;
         if (!field.IsStatic || field.IsConst || !IsInSource(field) || field.HasAttribute(KnownNames.DeterministicSafeAttribute))
             return;
         if (field.GetAttributes().Any(static attribute => attribute.AttributeClass?.ToMetadataName() == "System.ThreadStaticAttribute"))
             facts.Add(DeterminismRules.AmbientContext, reference.Syntax);
-        else if (!field.IsReadOnly || IsChanged(reference))
+        else if (!field.IsReadOnly || IsChanged(reference, body))
             facts.Add(DeterminismRules.MutableStatic, reference.Syntax);
     }
 
-    public static void Inspect(IPropertyReferenceOperation reference, BodyFacts facts)
+    public static void Inspect(IPropertyReferenceOperation reference, Body body, BodyFacts facts)
     {
         // For a property with code of its own, the facts of its accessors are used.
         IPropertySymbol property = reference.Property;
@@ -31,7 +31,7 @@ internal static class StaticState
             || !IsAutomatic(property)
             || property.HasAttribute(KnownNames.DeterministicSafeAttribute))
             return;
-        if (property.SetMethod is not null || IsChanged(reference))
+        if (property.SetMethod is not null || IsChanged(reference, body))
             facts.Add(DeterminismRules.MutableStatic, reference.Syntax);
     }
 
@@ -40,12 +40,19 @@ internal static class StaticState
             .OfType<IFieldSymbol>()
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
+    /// <summary>A type's static constructor may fill its tables.</summary>
+    private static bool IsChanged(IMemberReferenceOperation reference, Body body) =>
+        !(body.Owner is IMethodSymbol { MethodKind: MethodKind.StaticConstructor } constructor
+            && SymbolEqualityComparer.Default.Equals(constructor.ContainingType, reference.Member.ContainingType.OriginalDefinition)
+            && !SourceValues.IsInFunction(reference))
+        && IsChanged(reference);
+
     private static bool IsChanged(IOperation reference) => reference.Parent switch
     {
         IInvocationOperation invocation => invocation.Instance == reference && StateWrites.IsMutator(invocation),
         IPropertyReferenceOperation indexer => StateWrites.IsTarget(indexer),
         IFieldReferenceOperation field => StateWrites.IsTarget(field),
-        IArrayElementReferenceOperation element => StateWrites.IsTarget(element),
+        IArrayElementReferenceOperation element => element.ArrayReference == reference && StateWrites.IsTarget(element),
         _ => StateWrites.IsTarget(reference),
     };
 

@@ -1,38 +1,19 @@
-using System;
 using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
 /// <summary>
-/// Finds text that is sorted, formatted or parsed without an explicit culture. Integers and GUIDs have the same text in every culture and
+/// Finds text that is formatted or parsed without an explicit culture. Integers and GUIDs have the same text in every culture and
 /// aren't reported.
 /// </summary>
 internal static class TextHazards
 {
-    public static void Inspect(IObjectCreationOperation creation, BodyFacts facts)
-    {
-        if (IsSortedByText(creation.Type) && !creation.Arguments.Any(static argument => IsComparer(argument.Parameter?.Type)))
-            facts.Add(DeterminismRules.CultureComparison, creation.Syntax);
-    }
-
-    public static void Inspect(ICollectionExpressionOperation collection, BodyFacts facts)
-    {
-        if (IsSortedByText(collection.Type) && !collection.Syntax.DescendantNodes().Any(static node => node.IsKind("WithElement")))
-            facts.Add(DeterminismRules.CultureComparison, collection.Syntax, collection.Type!.ToShortName());
-    }
-
     public static void Inspect(IInvocationOperation invocation, BodyFacts facts)
     {
-        IMethodSymbol method = invocation.TargetMethod;
-        if (SortsText(method)
-            && !method.Parameters.Any(static parameter =>
-                IsComparer(parameter.Type) || parameter.Type.TypeKind == TypeKind.Delegate && parameter.Type.Name == "Comparison"))
-            facts.Add(DeterminismRules.CultureComparison, Named(invocation), method.Name);
-        else if (FormatsOrParses(invocation) && !method.Parameters.Any(static parameter => IsProvider(parameter.Type)))
+        if (FormatsOrParses(invocation) && !invocation.TargetMethod.Parameters.Any(static parameter => IsProvider(parameter.Type)))
             facts.Add(DeterminismRules.CultureFormat, invocation.Syntax);
     }
 
@@ -50,38 +31,6 @@ internal static class TextHazards
             facts.Add(DeterminismRules.CultureFormat, interpolation.Syntax);
         }
     }
-
-    private static bool IsKind(this SyntaxNode node, string kind) =>
-        ((Microsoft.CodeAnalysis.CSharp.SyntaxKind)node.RawKind).ToString() == kind;
-
-    private static bool IsSortedByText(ITypeSymbol? type) =>
-        type is INamedTypeSymbol named && named.OriginalDefinition.ToMetadataName() switch
-        {
-            "System.Collections.Generic.SortedDictionary`2" or "System.Collections.Generic.SortedList`2"
-                or "System.Collections.Generic.SortedSet`1" => IsText(named.TypeArguments[0]),
-            "System.Collections.Generic.PriorityQueue`2" => IsText(named.TypeArguments[1]),
-            _ => false,
-        };
-
-    /// <summary>Whether a method sorts strings by the default comparer.</summary>
-    private static bool SortsText(IMethodSymbol method) => method.ContainingType?.OriginalDefinition.ToMetadataName() switch
-    {
-        "System.Linq.Enumerable" => method.Name switch
-        {
-            "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy" =>
-                IsText(method.TypeArguments.ElementAtOrDefault(1)),
-            "Order" or "OrderDescending" => IsText(method.TypeArguments.ElementAtOrDefault(0)),
-            "Min" or "Max" => IsText(method.ReturnType),
-            _ => false,
-        },
-        "System.Collections.Generic.List`1" => method.Name is "Sort" or "BinarySearch" && IsText(method.ContainingType.TypeArguments[0]),
-        "System.Array" => method.Name is "Sort" or "BinarySearch" && IsText(method.TypeArguments.FirstOrDefault()),
-        "System.Collections.Immutable.ImmutableSortedDictionary" =>
-            method.Name is "Create" or "CreateBuilder" or "ToImmutableSortedDictionary" && IsText(method.TypeArguments.FirstOrDefault()),
-        "System.Collections.Immutable.ImmutableSortedSet" =>
-            method.Name is "Create" or "CreateBuilder" or "ToImmutableSortedSet" && IsText(method.TypeArguments.FirstOrDefault()),
-        _ => false,
-    };
 
     private static bool FormatsOrParses(IInvocationOperation invocation)
     {
@@ -129,18 +78,6 @@ internal static class TextHazards
 
     private static string? Constant(IOperation? value) => value?.ConstantValue is { HasValue: true, Value: string text } ? text : null;
 
-    private static bool IsText(ITypeSymbol? type) => type?.SpecialType == SpecialType.System_String;
-
     private static bool IsProvider(ITypeSymbol type) =>
         type.Name == "IFormatProvider" && type.ContainingNamespace.ToDisplayString() == "System";
-
-    private static bool IsComparer(ITypeSymbol? type) =>
-        type is { Name: "IComparer", ContainingNamespace: { } space }
-        && space.ToDisplayString() is "System.Collections.Generic" or "System.Collections";
-
-    /// <summary>The name of the called method, so that the diagnostic doesn't mark a whole chain of calls.</summary>
-    private static SyntaxNode Named(IInvocationOperation invocation) =>
-        invocation.Syntax is InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax access }
-            ? access.Name
-            : invocation.Syntax;
 }

@@ -45,7 +45,7 @@ internal static class UnorderedEnumeration
         else if (method.ContainingType?.SpecialType == SpecialType.System_String && method.Name is "Join" or "Concat"
             || method.Name == "AppendJoin"
             || method.ContainingType?.ToMetadataName() == "System.Random"
-            || StateWrites.IsMutator(call) && !IsUnorderedTarget(call.Instance!.Type))
+            || StateWrites.IsMutator(call) && !UnorderedSources.IsKeyed(call.Instance!.Type))
         {
             foreach (IArgumentOperation argument in call.Arguments
                 .Where(argument => IsSequence(argument.Parameter?.Type) && UnorderedSources.IsUnordered(argument.Value, body)))
@@ -69,23 +69,11 @@ internal static class UnorderedEnumeration
             InspectCopy(collection, body, facts);
     }
 
-    /// <summary>
-    /// Checks the result of a command, which is compared between replicas: it must not be a hash table, or a variable with a copy of one.
-    /// </summary>
-    public static void InspectResult(IOperation returned, Body body, BodyFacts facts)
-    {
-        if (body.Owner is IMethodSymbol method && method.HasAttribute(KnownNames.CommandAttribute)
-            && Body.Unwrap(returned) is { } value && !UnorderedSources.IsCopy(value, body) && UnorderedSources.IsUnordered(value, body))
-        {
-            Report(value.Syntax, "the reply has this order", facts);
-        }
-    }
-
     /// <summary>Checks whether a variable with a copy is assigned to the state.</summary>
     public static void Inspect(ISimpleAssignmentOperation assignment, Body body, BodyFacts facts)
     {
         if (Body.Unwrap(assignment.Value) is ILocalReferenceOperation value
-            && !IsUnorderedTarget(value.Type)
+            && !UnorderedSources.IsKeyed(value.Type)
             && assignment.Target is IMemberReferenceOperation
             && StateWrites.MemberOf(assignment.Target, body) is not null
             && UnorderedSources.IsUnordered(value, body))
@@ -122,8 +110,6 @@ internal static class UnorderedEnumeration
     private static bool IsNumbered(IInvocationOperation call) => (Body.Unwrap(
         call.Arguments.FirstOrDefault(static argument => argument.Parameter?.Ordinal == 1)?.Value) as IDelegateCreationOperation)?.Target
         is IAnonymousFunctionOperation { Symbol.Parameters.Length: 2 };
-
-    private static bool IsUnorderedTarget(ITypeSymbol? type) => UnorderedSources.IsHashTable(type) || UnorderedSources.IsSorted(type);
 
     private static bool IsSequence(ITypeSymbol? type) =>
         type is not null

@@ -44,11 +44,17 @@ internal static class UnorderedSources
             ILocalReferenceOperation local => !body.IsSorted(local.Local)
                 && (IsUnordered(body.ValueOf(local.Local), body, depth + 1) || IsUnordered(body.CopiedInto(local.Local), body, depth + 1)),
             IPropertyReferenceOperation { Property.Name: "Keys" or "Values" or "Items", Instance: { } table } =>
-                IsHashTable(table.Type) && IsUnordered(table, body, depth + 1),
+                (IsHashTable(table.Type) || table.Type?.TypeKind == TypeKind.Interface) && IsUnordered(table, body, depth + 1),
+            IMemberReferenceOperation { Type.TypeKind: TypeKind.Interface, Member: { } member }
+                when member.HasAttribute(KnownNames.StateAttribute) =>
+                body.Source?.InitialOf(member).Any(static initial => IsHashTable(Body.Unwrap(initial.Value)?.Type)) == true,
             IPropertyReferenceOperation { Property.Name: "UnorderedItems" } => true,
             IInvocationOperation call when IsLinq(call.TargetMethod) && OrderPreserving.Contains(call.TargetMethod.Name) =>
                 Sequences(call).Any(sequence => IsUnordered(sequence, body, depth + 1)),
             IInvocationOperation call when IsImmutableCopy(call) => IsUnordered(Source(call), body, depth + 1),
+            // Recursive helpers would multiply the paths, so a call counts for many steps.
+            IInvocationOperation { Type.Name: "IEnumerable" } call => body.Source?.ReturnedBy(call.TargetMethod)
+                .Any(returned => IsUnordered(returned.Value, returned.Body, depth + 6)) == true,
             IObjectCreationOperation { Arguments.Length: 1 } copy when IsOrderedCopy(copy.Type) =>
                 IsUnordered(copy.Arguments[0].Value, body, depth + 1),
             ICollectionExpressionOperation collection =>
@@ -142,6 +148,9 @@ internal static class UnorderedSources
             && (Types.Contains(named.ToMetadataName()) && named.ContainingType is null
                 || named.ContainingType is { } outer && Types.Contains(outer.OriginalDefinition.ToMetadataName()));
     }
+
+    /// <summary>Whether a collection places its elements by their keys, whatever the order in which they are added.</summary>
+    public static bool IsKeyed(ITypeSymbol? type) => IsHashTable(type) || IsSorted(type) || type?.Name is "ISet" or "IDictionary";
 
     /// <summary>Whether a collection sorts its elements.</summary>
     public static bool IsSorted(ITypeSymbol? type) =>

@@ -34,6 +34,11 @@ public sealed class RenumberEnumFix : SyntaxFix
             || !released.Values.All(static number => long.TryParse(number, out _)))
             yield break;
         long next = released.Values.Max(long.Parse);
+        bool isFlags = finding.Model.GetDeclaredSymbol(declaration)?.GetAttributes()
+            .Any(static attribute => attribute.AttributeClass?.Name == "FlagsAttribute") == true;
+        // The next number would be a combination of released flags, and only the author knows whether a new member is meant as one.
+        if (isFlags && present.Count > released.Count)
+            yield break;
         var numbered = new List<EnumMemberDeclarationSyntax>();
         foreach (EnumMemberDeclarationSyntax member in declaration.Members)
             numbered.Add(WithNumber(member, released.TryGetValue(member.Identifier.ValueText, out string number) ? number : $"{++next}"));

@@ -22,6 +22,8 @@ public sealed class CompareOrdinallyFix : SyntaxFix
     internal override IEnumerable<Rewrite> Rewrites(Finding finding)
     {
         (CompilationUnitSyntax root, SyntaxNode node) = (finding.Root, finding.Node);
+        if (!TakesStringComparer(finding))
+            yield break;
         ExpressionSyntax? replacement = node switch
         {
             ObjectCreationExpressionSyntax creation =>
@@ -45,6 +47,18 @@ public sealed class CompareOrdinallyFix : SyntaxFix
                 nameof(CompareOrdinallyFix));
         else if (replacement is not null)
             yield return new Rewrite("Compare ordinally", Replace(root, node, replacement, "System"), nameof(CompareOrdinallyFix));
+    }
+
+    /// <summary>False if the key is a tuple, and for Min and Max with a selector, which have no overload with a comparer.</summary>
+    private static bool TakesStringComparer(Finding finding)
+    {
+        if (finding.Node is not SimpleNameSyntax || finding.Model.GetSymbolInfo(finding.Node).Symbol is not IMethodSymbol sort)
+            return finding.Model.GetTypeInfo(finding.Node).ConvertedType is not INamedTypeSymbol { TypeArguments.IsEmpty: false } sorted
+                || IsText(sorted.TypeArguments[sorted.Name == "PriorityQueue" ? 1 : 0]);
+        return !(sort.Name is "Min" or "Max" && sort.Parameters.Any(static parameter => parameter.Type.TypeKind == TypeKind.Delegate))
+            && IsText(sort.TypeArguments.Concat(sort.ContainingType.TypeArguments).ElementAtOrDefault(sort.Name.Contains("By") ? 1 : 0));
+
+        static bool IsText(ITypeSymbol? key) => key?.SpecialType == SpecialType.System_String;
     }
 
     private static ExpressionSyntax? Call(InvocationExpressionSyntax call, MemberAccessExpressionSyntax method) =>

@@ -25,7 +25,9 @@ public sealed class NameCultureFix : SyntaxFix
         ExpressionSyntax? replacement = old switch
         {
             InterpolatedStringExpressionSyntax text => SyntaxFactory.ParseExpression($"string.Create({Culture}, {text})"),
-            InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax method } call =>
+            // A nullable value has no ToString with a culture.
+            InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax method } call
+                when finding.Model.GetTypeInfo(method.Expression).Type?.OriginalDefinition.SpecialType != SpecialType.System_Nullable_T =>
                 Call(call, method.Name.Identifier.ValueText),
             _ => null,
         };

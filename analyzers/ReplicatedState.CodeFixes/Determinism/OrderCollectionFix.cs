@@ -42,8 +42,10 @@ public sealed class OrderCollectionFix : SyntaxFix
         }
     }
 
-    private static bool HasOrder(ITypeSymbol key) =>
-        key.TypeKind == TypeKind.Enum
+    /// <summary>A tuple would compare its strings by a culture, for which different keys can be equal.</summary>
+    private static bool HasOrder(ITypeSymbol key) => key is INamedTypeSymbol { IsTupleType: true } tuple
+        ? tuple.TupleElements.All(static element => element.Type.SpecialType != SpecialType.System_String && HasOrder(element.Type))
+        : key.TypeKind == TypeKind.Enum
         || key.AllInterfaces.Any(static contract =>
             contract is { Name: "IComparable", ContainingNamespace: { Name: "System", ContainingNamespace.IsGlobalNamespace: true } });
 

@@ -22,6 +22,8 @@ public sealed class RemoveLockFix : SyntaxFix
             yield break;
         SyntaxNode root = locked.Parent is BlockSyntax
             && inner is BlockSyntax block
+            && block.DescendantTrivia(block.Span).All(static trivia =>
+                trivia.IsKind(SyntaxKind.WhitespaceTrivia) || trivia.IsKind(SyntaxKind.EndOfLineTrivia))
             && !block.Statements.Any(static statement => statement is LocalDeclarationStatementSyntax or LocalFunctionStatementSyntax)
             ? block.Statements.Count == 0
                 ? finding.Root.RemoveNode(locked, SyntaxRemoveOptions.KeepExteriorTrivia)!

@@ -134,7 +134,8 @@ internal static class JsonEmitter
             type.IsNamed ? member.Key : member.Name,
             member.Type,
             write,
-            mayBeLeftOut: (write is null && member is { HasInitializer: true, Role: MemberRole.Assignment }) || IsComputed(type, member));
+            mayBeLeftOut: (write is null && member is { HasInitializer: true, IsRepeatable: true, Role: MemberRole.Assignment })
+                || IsComputed(type, member));
     }
 
     /// <summary>

@@ -95,7 +95,9 @@ internal static class SnapshotEmitter
             foreach (string place in last.Values)
                 code.Line($"{Reader} {place} = default;");
             code.Line($"int count = {SnapshotFormat}.ReadHeader(ref reader, {name});");
-            using (code.Open("for (int i = 0; i < count; i++)"))
+            // Without members the body always throws, and the compiler would warn of the increment.
+            bool hasMembers = machine.State.Count + machine.RetiredState.Count > 0;
+            using (code.Open(hasMembers ? "for (int i = 0; i < count; i++)" : "if (count > 0)"))
             {
                 code.Line($"uint key = {SnapshotFormat}.ReadKey(ref reader, {name});");
                 using (code.Open("switch (key)"))

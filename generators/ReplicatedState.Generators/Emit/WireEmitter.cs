@@ -33,7 +33,7 @@ internal static class WireEmitter
                 code.Line($"internal readonly {argument.TypeName} {argument.PropertyName};");
             if (arguments.Count > 0)
                 EmitConstructor(code, call, arguments);
-            EmitWrite(code, arguments, codecs);
+            EmitWrite(code, call, arguments, codecs);
             EmitRead(code, call, arguments, codecs);
         }
     }
@@ -48,7 +48,7 @@ internal static class WireEmitter
         }
     }
 
-    private static void EmitWrite(CodeWriter code, List<ParameterModel> arguments, CodecCalls codecs)
+    private static void EmitWrite(CodeWriter code, CallModel call, List<ParameterModel> arguments, CodecCalls codecs)
     {
         // If a parameter has the writer's name, the writer gets another one.
         var names = new LocalNames([.. arguments.Select(static a => a.Name)]);
@@ -61,7 +61,8 @@ internal static class WireEmitter
             string count = $"{arguments.Count}";
             if (always < arguments.Count)
                 EmitCount(code, arguments, always, count = names.Take("count"));
-            code.Line($"{CallFormat}.WriteHeader(ref {writer}, Id, {count});");
+            string id = arguments.Exists(static argument => argument.Name == "Id") ? Literal(call.Id) : "Id";
+            code.Line($"{CallFormat}.WriteHeader(ref {writer}, {id}, {count});");
             for (int i = 0; i < arguments.Count; i++)
             {
                 string write = codecs.Write(arguments[i].Type!.Value, arguments[i].Name, writer);

@@ -132,6 +132,9 @@ internal sealed record MemberModel(
     /// <summary>Whether its declaration gives it a value in every new object, so that JSON may omit it.</summary>
     public bool HasInitializer { get; init; }
 
+    /// <summary>Whether that value is the same on every replica, so that each may compute it for a command that lacks the member.</summary>
+    public bool IsRepeatable { get; init; }
+
     /// <summary>
     /// The suffix of its value as an argument: "!" if the member may be null and the constructor's parameter is declared as not null.
     /// </summary>

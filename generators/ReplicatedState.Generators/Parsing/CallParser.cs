@@ -104,6 +104,13 @@ internal static class CallParser
                 location,
                 method.Name,
                 method.IsStatic ? "static" : method.IsGenericMethod ? "generic" : "not an ordinary method");
+        if (!isCommand && method.Parameters.Any(static parameter =>
+            (parameter.Type as INamedTypeSymbol)?.ToMetadataName() == KnownNames.CommandContext))
+            defects.Add(
+                DefectKind.WrongMethodShape,
+                location,
+                method.Name,
+                "a query with a CommandContext, which only commands get (pass the time as an argument)");
         ITypeSymbol? item = isCommand ? null : AsynchronousTypes.ItemOf(method.ReturnType);
         if (item is null && (method.IsAsync || AsynchronousTypes.Contains(method.ReturnType)))
             defects.Add(

@@ -19,16 +19,32 @@ internal static class ForeignTypeWarning
         if (InstanceFields.Of(type, compilation) is null)
             return $"comes from a reference assembly of {project}, which doesn't contain private members, so lost data can't be detected; "
                 + "set CompileUsingReferenceAssemblies to false, or number the members with [MessagePackObject] and [Key]";
-        string[] lost = [.. UnencodedFields.Of(type, slots.OfType<ISymbol>(), compilation)];
-        if (lost.Length > 0)
-            return $"loses {Listed(lost)} at every call and restart, "
-                + $"because {(lost.Length == 1 ? "it isn't" : "they aren't")} public in {project}; "
-                + $"make {(lost.Length == 1 ? "it" : "them")} public, or use [IgnoreDataMember] for data that can be computed again";
+        if (Loss(type, slots, compilation) is { } loss)
+            return loss;
         return OrderElsewhere(type, slots, compilation) is { } order
             ? $"is encoded in the order {string.Join(", ", slots.Select(static slot => slot!.Name))}, because {project} declares it; "
                 + $"data from when the machine's project declared it has the order {order}, "
                 + "so number the members with [MessagePackObject] and [Key] in the order of your data"
             : null;
+    }
+
+    /// <summary>The same for what a type of the machine's project inherits from another project.</summary>
+    public static string? OfBase(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots, Compilation compilation)
+    {
+        INamedTypeSymbol? parent = type.BaseType;
+        while (parent is not null && !UnencodedFields.IsForeign(parent, compilation))
+            parent = parent.BaseType;
+        return parent is null ? null : Loss(parent, slots, compilation);
+    }
+
+    private static string? Loss(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots, Compilation compilation)
+    {
+        string[] lost = [.. UnencodedFields.Of(type, slots.OfType<ISymbol>(), compilation)];
+        return lost.Length == 0
+            ? null
+            : $"loses {Listed(lost)} at every call and restart, "
+                + $"because {(lost.Length == 1 ? "it isn't" : "they aren't")} public in {type.ContainingAssembly.Name}; "
+                + $"make {(lost.Length == 1 ? "it" : "them")} public, or use [IgnoreDataMember] for data that can be computed again";
     }
 
     private static string Listed(string[] names) =>

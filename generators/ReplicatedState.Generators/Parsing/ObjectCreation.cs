@@ -25,7 +25,9 @@ internal static class ObjectCreation
             return null;
         bool isPlain = PlainConstructor.Is(constructor, slots.OfType<ISymbol>());
         int[] computed = [.. Places(slots, slot => IsComputed(slot, types.Compilation))];
-        if (isPlain && computed.Length == 0 && !slots.Any(static slot => slot is not null && Accessors.HasLogicInSetter(slot)))
+        if (isPlain
+            && computed.Length == 0
+            && !slots.OfType<ISymbol>().Any(slot => Accessors.HasLogicInSetter(slot) || PlainConstructor.Computes(constructor, slot)))
             return null;
 
         int[] carried = [.. Places(slots, static _ => true).Except(computed)];

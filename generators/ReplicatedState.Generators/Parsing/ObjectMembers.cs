@@ -42,12 +42,14 @@ internal static class ObjectMembers
             return null;
         }
 
-        // Members in different files have no order, and the order defines the encoding.
+        // Members of one class in different files have no order, and the order defines the encoding.
         if (!UnencodedFields.IsForeign(type, compilation)
             && slots
-                .Select(member =>
-                    PositionInPrimaryConstructor(type, member!) == int.MaxValue ? member!.Locations.FirstOrDefault()?.SourceTree : null)
-            .Where(static tree => tree is not null).Distinct().Count() > 1)
+                .Where(member => PositionInPrimaryConstructor(type, member!) == int.MaxValue)
+                .Where(member => !UnencodedFields.IsForeign(member!.ContainingType, compilation))
+                .GroupBy(static member => member!.ContainingType, SymbolEqualityComparer.Default)
+                .Any(static members =>
+                    members.Select(static member => member!.Locations.FirstOrDefault()?.SourceTree).Distinct().Count() > 1))
         {
             reason = "declares its members in several files, so their order is undefined; number them with [MessagePackObject] and [Key]";
             return null;

@@ -110,7 +110,8 @@ internal static class ObjectParser
             ? ForeignTypeWarning.Of(type, slots, types.Compilation)
             : HiddenFields.PropertyOfIgnoredField(type, slots)
                 ?? HiddenFields.ChangedIgnoredField(type)
-                ?? PartialProperties.Lost(type, slots))
+                ?? PartialProperties.Lost(type, slots)
+                ?? ForeignTypeWarning.OfBase(type, slots, types.Compilation))
             is { } warning)
             types.Warn(type, warning);
         if (!isNamed)
@@ -226,6 +227,7 @@ internal static class ObjectParser
                 ? "!"
                 : "",
             Initializer = text,
+            IsRepeatable = text is not null || MemberInitializer.IsRepeatable(slot, constructor, types.Compilation),
         };
     }
 

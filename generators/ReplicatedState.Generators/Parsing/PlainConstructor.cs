@@ -23,6 +23,12 @@ internal static class PlainConstructor
             && HasNoOtherCode(constructor);
     }
 
+    /// <summary>Whether a member's initializer computes from the constructor's parameters, and so may throw for later values.</summary>
+    public static bool Computes(IMethodSymbol constructor, ISymbol member) =>
+        InitializerOf(member) is { } initializer
+        && initializer.DescendantNodes().OfType<IdentifierNameSyntax>()
+            .Any(name => constructor.Parameters.Any(parameter => parameter.Name == name.Identifier.ValueText));
+
     private static bool Stores(IMethodSymbol constructor, IParameterSymbol parameter, ISymbol member)
     {
         if (SyntaxOf(constructor) is not { } syntax)

@@ -8,5 +8,5 @@ public sealed class CommandRejectedException(string rejectionCode, string messag
     : ConsensusException("CONSENSUS_COMMAND_REJECTED", message)
 {
     /// <summary>The machine's own code for the rejection.</summary>
-    public string RejectionCode { get; } = rejectionCode;
+    public string RejectionCode { get; } = rejectionCode ?? ""; // a null would fail on every replica when the reply is written
 }

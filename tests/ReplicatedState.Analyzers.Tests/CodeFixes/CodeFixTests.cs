@@ -118,6 +118,19 @@ public sealed class CodeFixTests
                 "[Command] public (DateTimeOffset, Guid, int) Do(int a) => (DateTimeOffset.UtcNow, Guid.NewGuid(), "
                 + "new Random().Next());")));
 
+    [Theory]
+    [InlineData("[Command] public string? Do(List<string> a) => a.Max(x => x.Trim());")]
+    [InlineData("[Command] public void Do(List<string> a) => a.OrderBy(x => (x.Length, x));")]
+    [InlineData("[State] private readonly SortedSet<(int, string)> _a = []; [Command] public void Do() { }")]
+    [InlineData("[Command] public string? Do(decimal? a) => a.ToString();")]
+    public async Task No_fix_is_offered_that_would_not_compile(string members)
+    {
+        string source = Usings + Machine(members);
+        CodeFixProvider fix = members.Contains("ToString", StringComparison.Ordinal) ? new NameCultureFix() : new CompareOrdinallyFix();
+
+        Assert.Equal(source, await Fixing.ApplyAsync(new DeterminismAnalyzer(), fix, source));
+    }
+
     [Fact]
     public async Task All_comparisons_of_a_file_become_ordinal_at_once() => Assert.Equal(
         Usings

@@ -62,6 +62,13 @@ public sealed class ContractFixTests
         FixesAsync(new RenumberEnumFix(), Source(before), Source(after));
 
     [Fact]
+    public Task A_new_flag_gets_no_number_that_combines_released_ones()
+    {
+        string source = Source("enum Color { Red, Green, White, Blue = 4 }").Replace("public enum", "[System.Flags] public enum");
+        return FixesAsync(new RenumberEnumFix(), source, source);
+    }
+
+    [Fact]
     public async Task New_members_get_Since_and_the_version_is_raised_once()
     {
         string before = Source().Replace(

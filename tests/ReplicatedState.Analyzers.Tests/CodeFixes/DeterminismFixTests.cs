@@ -43,6 +43,10 @@ public sealed class DeterminismFixTests
         "",
         "[State] private readonly HashSet<int> _set = new(100); [Command] public int Do() => _set.First();",
         "[State] private readonly HashSet<int> _set = new(100); [Command] public int Do() => _set.First();")]
+    [InlineData(
+        "",
+        "[State] private readonly HashSet<(int, string)> _set = []; [Command] public int Do() => _set.First().Item1;",
+        "[State] private readonly HashSet<(int, string)> _set = []; [Command] public int Do() => _set.First().Item1;")]
     public Task A_collection_is_ordered(string title, string before, string after) =>
         FixesAsync(new DeterminismAnalyzer(), new OrderCollectionFix(), title, before, after);
 
@@ -56,6 +60,10 @@ public sealed class DeterminismFixTests
         "",
         "[State] private int _a; [Command] public void Do() { lock (this) _a++; }",
         "[State] private int _a; [Command] public void Do() { _a++; }")]
+    [InlineData(
+        "",
+        "[State] private int _a; [Command] public void Do() { lock (this) { _a++;\n/* why */ _a++; } }",
+        "[State] private int _a; [Command] public void Do() { { _a++;\n/* why */ _a++; } }")]
     public Task A_lock_is_removed(string title, string before, string after) =>
         FixesAsync(new DeterminismAnalyzer(), new RemoveLockFix(), title, before, after);
 

@@ -69,8 +69,8 @@ public sealed class ShapeFixTests
         "[Command] public void Do(int a) { } [Command(Since = 1, Name = \"DoWithListint\")] public void Do(List<int> a) { }")]
     [InlineData(
         "",
-        "[Command] public void Do(int a) { } [Query] public int Do(CommandContext context) => 1;",
-        "[Command] public void Do(int a) { } [Query(Name = \"DoAlone\")] public int Do(CommandContext context) => 1;")]
+        "[Command] public void Do(int a) { } [Command] public int Do(CommandContext context) => 1;",
+        "[Command] public void Do(int a) { } [Command(Name = \"DoAlone\")] public int Do(CommandContext context) => 1;")]
     public Task An_overload_is_named_after_its_parameters(string title, string before, string after) =>
         FixesAsync(new MachineShapeAnalyzer(), new NameOverloadFix(), title, before, after);
 

@@ -1,3 +1,4 @@
+using Microsoft.CodeAnalysis;
 using ReplicatedState.Analyzers.Determinism;
 
 namespace ReplicatedState.Analyzers.Tests.Correctness;
@@ -12,7 +13,14 @@ public sealed class QueryWriteTests
             [State] private long _reads;
             [State] public string Title { get; private set; } = "";
             [Transient] private long? _cached;
-            public class Item { public int Count { get; set; } }
+            public class Item
+            {
+                [MessagePack.IgnoreMember] private int? _double;
+                public int Count { get; set; }
+                public void Touch() => Count++;
+                public int Double() => _double ??= 2 * Count;
+                public Item Copy() => new() { Count = Count };
+            }
             [Command] public void Do() { }
 
         """;
@@ -32,6 +40,8 @@ public sealed class QueryWriteTests
     [InlineData(
         "[Query] public int Due(string name) { Cancel(name); return _items.Count; } "
         + "[Command] public void Cancel(string name) => ⟦_items.Remove(name)⟧;")]
+    [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); ⟦list!.Clear()⟧; list = [.. list]; }")]
+    [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); list = [.. list!]; ⟦list[0].Count⟧++; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");
 
@@ -42,7 +52,41 @@ public sealed class QueryWriteTests
         "[Query] public List<Item> All() { var all = new List<Item>(); "
         + "foreach (var list in _items.Values) all.AddRange(list); return all; }")]
     [InlineData("[Command] public void Rename() { Title = \"x\"; }")]
+    [InlineData("[Query] public int Read(string name) => _items[name][0].Double();")]
+    [InlineData("[Query] public void Read(string name) => _items[name][0].Copy().Touch();")]
+    [InlineData("[Query] public void Read(string name) { var copy = _items[name].ToList(); copy.Reverse(); copy[0] = new(); }")]
+    [InlineData(
+        "[Query] public void Read(string name) { if (_items.TryGetValue(name, out var list)) { list = [.. list]; list.Reverse(); } "
+        + "}")]
+    [InlineData(
+        "[Query] public void Read(string name) => Trim(_items[name]); static void Trim(List<Item> all) { all = [.. all]; "
+        + "all.Clear(); }")]
+    [InlineData(
+        "[Query] public void Read(string name) => Add([], _items[name][0]); static void Add(List<Item> all, Item item) { "
+        + "all.Add(item); Add(all, item); }")]
+    [InlineData(
+        "class V { int _n; public V Check(bool ok) { if (ok) return this; if (_n++ > 1) return this; return this; } } [Query] "
+        + "public void Read() => new V() .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) "
+        + ".Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) "
+        + ".Check(true) .Check(true) .Check(true) .Check(true);")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
+
+    [Theory]
+    [InlineData("[Query] public void Read(string name) => ⟦_items[name][0].Touch()⟧;")]
+    [InlineData("[Query] public void Read(string name) => ⟦Reset(_items[name])⟧; static void Reset(List<Item> all) => all[0].Touch();")]
+    [InlineData("[Query] public void Read() { foreach (var pair in _items) ⟦pair.Value.Clear()⟧; }")]
+    [InlineData("[Query] public void Read(string name) { foreach (var item in _items[name].Where(i => i.Count > 0)) ⟦item.Count⟧ = 0; }")]
+    [InlineData("[Query] public void Read(string name) { var all = _items.GetValueOrDefault(name); all?⟦.Clear()⟧; }")]
+    [InlineData(
+        "[Query] public void Read(string name) { var item = Find(name); ⟦item.Count⟧++; } Item Find(string name) => "
+        + "_items[name][^1];")]
+    [InlineData("[State] private int[] _samples = []; [Query] public void Median() => ⟦Array.Sort(_samples)⟧;")]
+    public async Task A_change_through_a_method_or_a_search_is_a_warning(string members)
+    {
+        await Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");
+        string source = Head + members.Replace("⟦", "", StringComparison.Ordinal).Replace("⟧", "", StringComparison.Ordinal) + "}";
+        Assert.Equal(DiagnosticSeverity.Warning, Assert.Single(await Diagnosis.AnalyzeAsync(source, new DeterminismAnalyzer())).Severity);
+    }
 
     [Fact]
     public Task The_message_names_the_calls_from_the_query_to_the_write() => Diagnosis.ReportsAsync(

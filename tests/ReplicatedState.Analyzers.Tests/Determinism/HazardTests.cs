@@ -119,6 +119,53 @@ public sealed class HazardTests
         + "_all.Add(item); _last = ⟦item⟧; } public class Item { public int Count { get; set; } }")]
     [InlineData("RSM1024", "[Command] public void Do() => throw new ⟦TimeoutException⟧(\"over\");")]
     [InlineData("RSM1024", "[Command] public void Do() { if (_total > 1) throw new ⟦OperationCanceledException⟧(); }")]
+    [InlineData("RSM1009", "[State] private readonly SortedSet<(int Score, string Name)> _board = ⟦[]⟧; [Command] public void Do() { }")]
+    [InlineData("RSM1009", "[Command] public void Do() { _ = _list.⟦OrderBy⟧(n => (n.Length, n)); }")]
+    [InlineData("RSM1009", "[Command] public void Do() { _ = ⟦System.Collections.Immutable.ImmutableSortedSet<string>.Empty⟧; }")]
+    [InlineData(
+        "RSM1009",
+        "public sealed record Player(string Name) : IComparable<Player> { public int CompareTo(Player? o) => "
+        + "⟦Name.CompareTo(o!.Name)⟧; } [State] private readonly SortedSet<Player> _players = []; [Command] public void Do() { }")]
+    [InlineData(
+        "RSM1001",
+        "sealed class ByAge : IComparer<string> { public int Compare(string? a, string? b) => ⟦DateTime.UtcNow⟧.Day; } [Command] "
+        + "public void Do() => _list.Sort(new ByAge());")]
+    [InlineData(
+        "RSM1001",
+        "public struct Age { public static Age operator +(Age a, int b) { _ = ⟦DateTime.UtcNow⟧; return a; } } [Command] public "
+        + "void Do() { Age age = default; age += 1; }")]
+    [InlineData("RSM1008", "[Command] public void Do() { foreach (var name in ⟦_set⟧) _table[name] = _total++; }")]
+    [InlineData("RSM1008", "[Command] public string Do() => (⟦from p in _table where p.Value > 0 select p.Key⟧).First();")]
+    [InlineData(
+        "RSM1008",
+        "[Command] public string Do() => ⟦Ready()⟧.First(); IEnumerable<string> Ready() => _set.Where(n => n.Length > 1);")]
+    [InlineData(
+        "RSM1008",
+        "[State] private IDictionary<int, int> _d = new Dictionary<int, int>(); [Command] public int Do() => ⟦_d.Keys⟧.First();")]
+    [InlineData("RSM1008", "public sealed record Report(Dictionary<string, long> All); [Command] public Report Do() => new(⟦_table⟧);")]
+    [InlineData(
+        "RSM1008",
+        "public sealed record Report(Dictionary<string, long> All); [Command] public void Do(CommandContext c) => c.Emit(new "
+        + "Report(⟦_table⟧));")]
+    [InlineData(
+        "RSM1008",
+        "public sealed record User(List<System.Collections.Immutable.ImmutableHashSet<string>> Roles); [Command] public User "
+        + "Do(User user) => ⟦user⟧;")]
+    [InlineData(
+        "RSM1012",
+        "[Command] public DateTimeOffset Do(string s) => ⟦DateTimeOffset.Parse(s, "
+        + "System.Globalization.CultureInfo.InvariantCulture)⟧;")]
+    [InlineData(
+        "RSM1012",
+        "[Command] public DateTime Do(string s) => ⟦DateTime.Parse(s, System.Globalization.CultureInfo.InvariantCulture)⟧;")]
+    [InlineData(
+        "RSM1012",
+        "[Command] public DateTimeOffset Do(string s) => ⟦DateTimeOffset.ParseExact(s, \"yyyy-MM-dd\", "
+        + "System.Globalization.CultureInfo.InvariantCulture)⟧;")]
+    [InlineData(
+        "RSM1006",
+        "static class Ids { static readonly List<int> Seen = []; public static readonly Action Next; static Ids() { Next = () => "
+        + "⟦Seen⟧.Add(1); } } [Command] public void Do() => _ = Ids.Next;")]
     public Task Offending_code_is_reported(string id, string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), id, Head + members + "}");
 
@@ -185,5 +232,38 @@ public sealed class HazardTests
     [InlineData(
         "public class Shelf { public int Bin { get; set; } } [State] private readonly Dictionary<string, Shelf> _shelves = []; "
         + "[Command] public void Do(int bin) { int moved = 0; foreach (var shelf in _shelves.Values) { shelf.Bin = bin; moved++; } }")]
+    [InlineData(
+        "static class Fees { public static readonly int[] Table; static Fees() { Table = new int[3]; Table[0] = 1; } } [Command] "
+        + "public int Do() => Fees.Table[0];")]
+    [InlineData(
+        "private static readonly int Last = 1; [State] private int[] _buckets = new int[2]; [Command] public void Do() => "
+        + "_buckets[Last]++;")]
+    [InlineData("[Command] public bool Do(int status) => status == (int)System.Net.HttpStatusCode.OK;")]
+    [InlineData("[Command] public long Do() => new MemoryStream().Seek(0, SeekOrigin.Begin);")]
+    [InlineData("[Command] public bool Do(TimeSpan life) => life == Timeout.InfiniteTimeSpan;")]
+    [InlineData("[State] private readonly SortedSet<(int Score, long Id)> _board = []; [Command] public void Do() { }")]
+    [InlineData(
+        "[Command] public void Do() { _ = "
+        + "System.Collections.Immutable.ImmutableSortedSet<string>.Empty.WithComparer(StringComparer.Ordinal); }")]
+    [InlineData(
+        "[State] private readonly Dictionary<string, long> _seen = []; [Command] public void Do() { foreach (var name in _set) { "
+        + "_seen[name]++; _table[name] = _seen[name]; } }")]
+    [InlineData("public sealed record Report(Dictionary<string, long> All); [Command] public Report Do() => new(new() { [\"a\"] = 1 });")]
+    [InlineData(
+        "public sealed record Node(System.Collections.Immutable.ImmutableHashSet<int> Ids, Node? Next); [Command] public Node "
+        + "Do(Node node) => node;")]
+    [InlineData(
+        "[Command] public DateTime Do(string s) => DateTime.ParseExact(s, \"yyyy-MM-dd\", "
+        + "System.Globalization.CultureInfo.InvariantCulture);")]
+    [InlineData(
+        "[Command] public DateTimeOffset Do(string s) => DateTimeOffset.Parse(s, System.Globalization.CultureInfo.InvariantCulture, "
+        + "System.Globalization.DateTimeStyles.AssumeUniversal);")]
+    [InlineData(
+        "[State] private readonly ISet<int> _a = new HashSet<int>(), _b = new HashSet<int>(); [Command] public void Do() { "
+        + "_a.UnionWith(_b); foreach (int x in _b) _a.Add(x); }")]
+    [InlineData(
+        "public sealed record P(int N) : IComparable<P>, IComparable { public int CompareTo(P? o) => N - o!.N; public int "
+        + "CompareTo(object? o) => o!.GetType().Name.Length; } [State] private readonly SortedSet<P> _ps = []; [Command] public void "
+        + "Do() { }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 }

@@ -53,13 +53,25 @@ public sealed class ForeignTypeTests
                 .Distinct()),
             StringComparison.Ordinal);
 
-    private static async Task<IReadOnlyList<Diagnostic>> AnalyzeAsync(string members, bool isReference = false)
+    [Fact]
+    public async Task A_private_member_that_a_type_inherits_from_another_project_is_reported()
+    {
+        string derived = Machine.Replace("Thing", "Order") + "public sealed class Order : Thing { public int N; }";
+
+        Assert.Empty(await AnalyzeAsync("public long Version { get; set; }", source: derived));
+        Assert.StartsWith(
+            "Order loses '_version'",
+            (await AnalyzeAsync("private long _version; public long Touch() => ++_version;", source: derived))[0].GetMessage(null),
+            StringComparison.Ordinal);
+    }
+
+    private static async Task<IReadOnlyList<Diagnostic>> AnalyzeAsync(string members, bool isReference = false, string source = Machine)
     {
         using var image = new MemoryStream();
         EmitResult emitted = Diagnosis.Compile($"namespace Contracts; public class Thing {{ {members} }}").WithAssemblyName("Contracts")
             .Emit(image, options: new EmitOptions(metadataOnly: isReference, includePrivateMembers: !isReference));
         Assert.True(emitted.Success, string.Join('\n', emitted.Diagnostics));
-        Compilation machine = Diagnosis.Compile(Machine).AddReferences(MetadataReference.CreateFromImage(image.ToArray()));
+        Compilation machine = Diagnosis.Compile(source).AddReferences(MetadataReference.CreateFromImage(image.ToArray()));
         return await Diagnosis.AnalyzeAsync(machine, [], new MachineShapeAnalyzer());
     }
 }

@@ -86,6 +86,10 @@ public sealed class MachineShapeAnalyzerTests
     public Task RSM0007_a_command_is_an_ordinary_instance_method(string method, string what) => ReportsAsync(
         "RSM0007", $"'Do' is {what}; a command or query is an ordinary instance method", Head + Command + $"[Command] {method} }}");
 
+    [Fact]
+    public Task RSM0007_a_query_has_no_context() => Diagnosis.FindsAsync(
+        new MachineShapeAnalyzer(), "RSM0007", Head + Command + "[Query] public int ⟦Hour⟧(CommandContext context) => 1; }");
+
     [Theory]
     [InlineData("public async Task<int> ⟦Do⟧() { await Task.Yield(); return _a; }", "Task<int>")]
     [InlineData("public Task ⟦Do⟧() => Task.CompletedTask;", "Task")]

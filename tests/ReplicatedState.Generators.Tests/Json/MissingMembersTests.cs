@@ -101,6 +101,7 @@ public sealed class MissingMembersTests
         "class R { public R() => A = 7; public int A { get; set; } public int? B { get; set; } public int C { get; set; } }",
         """{"c": 1}""",
         "93 07 C0 01")]
+    [InlineData("record R(int A) { public TimeSpan B { get; set; } = TimeSpan.FromMinutes(A) + TimeSpan.Zero; }", """{"a": 1}""", "91 01")]
     public void A_missing_member_gets_its_default(string type, string json, string expected) =>
         Assert.Equal(
             expected.Replace(" ", "", StringComparison.Ordinal),
@@ -129,6 +130,11 @@ public sealed class MissingMembersTests
         "class R { public R() => A = 7; public int A { get; set; } public int B { get; set; } }",
         "{}",
         "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData("record R(int A) { public string B { get; set; } = $\"{Guid.NewGuid()}\"; }", """{"a": 1}""", "lacks 'b', text")]
+    [InlineData(
+        "class R { public R() => B = $\"{DateTime.UtcNow}\"; public required int A { get; set; } public string B; }",
+        """{"a": 1}""",
+        "lacks 'b', text")]
     public void A_missing_member_without_a_default_is_refused(string type, string json, string why) =>
         Assert.Equal($"The payload doesn't fit the command 'Put': $.value {why}.", CallOf(type).Refusal($$"""{"value": {{json}}}"""));
 

@@ -1,8 +1,48 @@
+using ReplicatedState.Generators.Tests.Driver;
+
 namespace ReplicatedState.Generators.Tests.Restoring;
 
 /// <summary>Constructors and setters with code have already run on a stored value. A restore must not run them again.</summary>
 public sealed class ConstructorAndSetterTests
 {
+    [Fact]
+    public void An_initializer_that_computes_from_the_parameters_does_not_run_at_a_restore()
+    {
+        const string Source = """
+            public sealed record Stats(decimal Total, int Count) { public decimal Average { get; init; } = Total / Count; }
+
+            [ReplicatedStateMachine("office")]
+            public sealed partial class Office
+            {
+                [State] private Stats _stats = new(6, 2);
+                [State] public List<int> Items { get; init => field = value ?? []; } = [];
+                [Command] public void Close() { _stats = _stats with { Count = 0 }; Items.Add(7); }
+                [Query] public string All() => $"{_stats.Average} {Items[0]}";
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var office = new Office();
+                    office.Close();
+                    return Restart.Of(office).All();
+                }
+            }
+            """;
+        Assert.Equal("3 7", Trial.Run(Source));
+    }
+
+    [Fact]
+    public void A_base_class_can_be_in_another_file() => GeneratorRun.Of(
+        "public class Entity { public long Id { get; set; } }",
+        """
+        public sealed class Order : Entity { public int Count { get; set; } }
+        [ReplicatedState.ReplicatedStateMachine("m")]
+        public sealed partial class M { [ReplicatedState.Command] public void Put(Order order) { } }
+        """,
+        "static class User { public static IMClient? Client { get; set; } }").CompilesSilently();
+
     [Fact]
     public void A_constructor_that_changes_its_argument_does_so_only_once()
     {

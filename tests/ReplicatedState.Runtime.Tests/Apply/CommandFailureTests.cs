@@ -22,6 +22,9 @@ public sealed class CommandFailureTests
     }
 
     [Fact]
+    public void A_rejection_without_a_code_has_an_empty_one() => Assert.Equal("", new CommandRejectedException(null!, "no").RejectionCode);
+
+    [Fact]
     public void Only_an_exceptions_type_is_stored_so_a_retry_gets_no_message()
     {
         ulong session = _replica.OpenSession();

@@ -93,20 +93,7 @@ public sealed class InMemoryMachine
         lock (_gate)
         {
             long untilMs = _nowMs + (long)time.TotalMilliseconds;
-            while (_effects.Timers.TakeDue(untilMs, ulong.MaxValue) is { } call)
-            {
-                _nowMs = Math.Max(_nowMs, call.DueMs);
-                _index++;
-                try
-                {
-                    Execute(call.Command, call.Caller, ordinal: 0, new TimerId(call.Id));
-                }
-                catch (ConsensusException error)
-                {
-                    _timerErrors.Add(error);
-                }
-            }
-
+            FireTimers(untilMs, lastId: ulong.MaxValue);
             _nowMs = untilMs;
         }
     }
@@ -157,7 +144,6 @@ public sealed class InMemoryMachine
         }
     }
 
-
     /// <summary>
     /// Returns a page of events, as soon as there is one. As on a node, <see cref="EventPosition.Now"/> returns the current position at
     /// once.
@@ -202,10 +188,28 @@ public sealed class InMemoryMachine
         emitted.SetResult();
     }
 
+    private void FireTimers(long untilMs, ulong lastId)
+    {
+        while (_effects.Timers.TakeDue(untilMs, lastId) is { } call)
+        {
+            _nowMs = Math.Max(_nowMs, call.DueMs);
+            _index++;
+            try
+            {
+                Execute(call.Command, call.Caller, ordinal: 0, new TimerId(call.Id));
+            }
+            catch (ConsensusException error)
+            {
+                _timerErrors.Add(error);
+            }
+        }
+    }
+
     /// <summary>Executes a client's call: one command, or a batch.</summary>
     private byte[] Call(ReadOnlyMemory<byte> call)
     {
         const string caller = "anonymous";
+        FireTimers(_nowMs, _effects.Timers.LastId); // as on a node, a timer without a delay comes before the next command
         _index++;
         return BatchFormat.IsBatch(new MessagePackReader(call))
             ? BatchExecution.Run(call, (command, position) => Execute(command, caller, CommandContext.BatchOrdinal + position, timer: null))

@@ -1,0 +1,123 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Analyzers.Determinism;
+using ReplicatedState.Generators.Parsing;
+
+namespace ReplicatedState.Analyzers.Correctness;
+
+/// <summary>
+/// Finds changes of the state that <see cref="StateWrites"/> can't prove: by a method that gets an object of the state, or of an object
+/// that a search has returned. For one thread.
+/// </summary>
+internal sealed class IndirectWrites(SourceValues source)
+{
+    private const int DepthMax = 32;
+
+    /// <summary>LINQ methods whose result is a new sequence of the same elements.</summary>
+    private static readonly HashSet<string> Filters = new(StringComparer.Ordinal)
+    {
+        "Cast", "Distinct", "OfType", "Order", "OrderBy", "OrderByDescending", "Reverse", "Skip", "Take", "ThenBy", "ThenByDescending",
+        "ToArray", "ToList", "Where",
+    };
+
+    /// <summary>For each method, the parameters whose objects it changes, and its type if it changes its own object.</summary>
+    private readonly Dictionary<ISymbol, HashSet<ISymbol>> _changed = new(SymbolEqualityComparer.Default);
+
+    /// <summary>The changes in one method.</summary>
+    public IEnumerable<StateWrite> In(ISymbol method) => Changes(method)
+        .Where(static change => IsState(change.Root) && StateWrites.MemberChangedBy(change.Operation, change.Body) is null)
+        .Select(static change => new StateWrite(change.Root, change.Operation.Syntax.GetLocation()))
+        .Distinct();
+
+    private static bool IsState(ISymbol symbol) => symbol.HasAttribute(KnownNames.StateAttribute);
+
+    private static bool IsIgnored(ISymbol member) =>
+        member.HasAttribute(KnownNames.IgnoreMember) || member.HasAttribute(KnownNames.IgnoreDataMember);
+
+    private IEnumerable<(IOperation Operation, Body Body, ISymbol Root)> Changes(ISymbol method)
+    {
+        foreach (Body body in BodyReader.IsDeclaredSafe(method) ? [] : source.Bodies(method))
+        {
+            foreach (IOperation operation in body.Block.Descendants())
+            {
+                foreach (IOperation? changed in ObjectsChangedBy(operation))
+                {
+                    // A change of a struct is one of a copy, or of the object that has the struct in a field.
+                    IOperation? holder = changed;
+                    while (holder is IFieldReferenceOperation { Type.IsValueType: true } field && !IsIgnored(field.Field))
+                        holder = field.Instance;
+                    if (holder?.Type?.IsReferenceType == true && RootOf(holder, body, isElement: false, 0) is { } root)
+                        yield return (operation, body, root);
+                }
+            }
+        }
+    }
+
+    private IEnumerable<IOperation?> ObjectsChangedBy(IOperation operation) => operation switch
+    {
+        IMemberReferenceOperation member when StateWrites.IsTarget(member) && !IsIgnored(member.Member) => [member.Instance],
+        IArrayElementReferenceOperation element when StateWrites.IsTarget(element) => [element.ArrayReference],
+        IInvocationOperation call when StateWrites.IsMutator(call) => [call.Instance],
+        IInvocationOperation
+        {
+            TargetMethod: { Name: "Clear" or "Fill" or "Reverse" or "Sort", ContainingType.SpecialType: SpecialType.System_Array }
+        } call => [UnorderedSources.Source(call)],
+        IInvocationOperation call => InputsChangedBy(call.TargetMethod.OriginalDefinition)
+            .Select(input => Passed(call, input))
+            .Where(static passed => Body.Unwrap(passed)?.Type?.IsReferenceType == true),
+        _ => [],
+    };
+
+    private ISymbol[] InputsChangedBy(IMethodSymbol method)
+    {
+        if (!_changed.TryGetValue(method, out HashSet<ISymbol> inputs))
+        {
+            // Known before it is filled, which ends a recursion.
+            _changed[method] = inputs = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
+            inputs.UnionWith([.. Changes(method).Select(static change => change.Root).Where(static root => !IsState(root))]);
+        }
+
+        return [.. inputs];
+    }
+
+    private static IOperation? Passed(IInvocationOperation call, ISymbol input) => input is IParameterSymbol
+        ? call.Arguments
+            .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(argument.Parameter?.OriginalDefinition, input))?.Value
+        : call.Instance;
+
+    /// <summary>The state member or parameter that holds an object, or the type for <c>this</c>; null if unknown.</summary>
+    private ISymbol? RootOf(IOperation? operation, Body body, bool isElement, int depth)
+    {
+        return depth > DepthMax ? null : Body.Unwrap(operation) switch
+        {
+            IMemberReferenceOperation member when IsState(member.Member) => member.Member,
+            IMemberReferenceOperation member when IsIgnored(member.Member) => null,
+            IPropertyReferenceOperation { Property.GetMethod: { } getter }
+                when !ObjectRoots.IsOfFramework(getter) && !Accessors.ReturnsItsField(getter) => null, // it may return a copy
+            IMemberReferenceOperation member => Next(member.Instance, member is IPropertyReferenceOperation { Property.IsIndexer: true }),
+            IArrayElementReferenceOperation element => Next(element.ArrayReference, true),
+            IImplicitIndexerReferenceOperation { Argument.Type.Name: "Index" } element => Next(element.Instance, true),
+            IConditionalAccessInstanceOperation instance => Next(MachineMembers.Accessed(instance), isElement),
+            ILocalReferenceOperation { Local: { } local } when !body.IsAssigned(local) =>
+                body.ValueOf(local) is { } value ? Next(value, isElement) : Next(body.SourceOf(local), true),
+            IParameterReferenceOperation { Parameter: { } parameter } when !body.IsAssigned(parameter) => parameter,
+            IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => body.Owner.ContainingType,
+            IInvocationOperation call when ObjectRoots.ReturnsElement(call.TargetMethod) => Next(UnorderedSources.Source(call), true),
+            IInvocationOperation call when UnorderedSources.IsLinq(call.TargetMethod) =>
+                isElement && Filters.Contains(call.TargetMethod.Name) ? Next(UnorderedSources.Source(call), true) : null,
+            // Recursive methods would multiply the paths, so a call counts for many steps.
+            IInvocationOperation call => source.ReturnedBy(call.TargetMethod)
+                .Select(returned => RootOf(returned.Value, returned.Body, isElement, depth + 10))
+                .OfType<ISymbol>()
+                .Distinct(SymbolEqualityComparer.Default)
+                .Select(root => IsState(root) ? root : Next(Passed(call, root), false))
+                .FirstOrDefault(static root => root is not null),
+            _ => null,
+        };
+
+        ISymbol? Next(IOperation? holder, bool isOfElement) => RootOf(holder, body, isOfElement, depth + 1);
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Generic;
+using System.Linq;
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Generators.Parsing;
+
+namespace ReplicatedState.Analyzers.Determinism;
+
+/// <summary>Finds hash tables within results and events. Replicas compare their bytes, which have the order of the tables.</summary>
+internal static class HashedValues
+{
+    /// <summary>Limits the search in a generic type that contains ever larger forms of itself.</summary>
+    private const int TypesMax = 256;
+
+    /// <summary>Checks the result of a command.</summary>
+    public static void InspectResult(IOperation returned, Body body, BodyFacts facts)
+    {
+        if (body.Owner is IMethodSymbol method && method.HasAttribute(KnownNames.CommandAttribute))
+            Inspect(returned, "reply", body, facts, looksInside: !SourceValues.IsInFunction(returned));
+    }
+
+    /// <summary>Checks the event that a call emits.</summary>
+    public static void InspectEvent(IInvocationOperation call, Body body, BodyFacts facts)
+    {
+        if (call is { TargetMethod.Name: "Emit", Arguments.Length: 1 }
+            && call.TargetMethod.ContainingType.ToMetadataName() == KnownNames.CommandContext)
+            Inspect(call.Arguments[0].Value, "event", body, facts, looksInside: true);
+    }
+
+    private static void Inspect(IOperation operation, string what, Body body, BodyFacts facts, bool looksInside)
+    {
+        // A copy is reported where it is made.
+        if (Body.Unwrap(operation) is not { } value || UnorderedSources.IsCopy(value, body) || value.ConstantValue.HasValue)
+            return;
+        if (UnorderedSources.IsUnordered(value, body))
+            UnorderedEnumeration.Report(value.Syntax, $"the {what} has this order", facts);
+        else if (!looksInside || UnorderedSources.IsHashTable(value.Type))
+            return;
+        else if (PartsOf(value).FirstOrDefault(part => UnorderedSources.IsHashTable(part.Type) && UnorderedSources.IsUnordered(part, body))
+            is { } table)
+            UnorderedEnumeration.Report(table.Syntax, $"the {what} has this order", facts);
+        else if (FindRandomOrder(value.Type, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default)) is { } random)
+            UnorderedEnumeration.Report(value.Syntax, $"the {what} contains an {random.ToShortName()}, and has its order", facts);
+    }
+
+    /// <summary>The values from which an object or a tuple is made in place.</summary>
+    private static IEnumerable<IOperation> PartsOf(IOperation value)
+    {
+        IEnumerable<IOperation> parts = value switch
+        {
+            ITupleOperation tuple => tuple.Elements,
+            IObjectCreationOperation { Type.IsRecord: true } creation => creation.Arguments.Select(static argument => argument.Value),
+            _ => [],
+        };
+        return parts.Select(Body.Unwrap).OfType<IOperation>().SelectMany(static part => PartsOf(part).Prepend(part));
+    }
+
+    /// <summary>An immutable hash table of strings, whose order differs between processes whatever its history.</summary>
+    private static ITypeSymbol? FindRandomOrder(ITypeSymbol? type, HashSet<ITypeSymbol> seen)
+    {
+        if (type is null || seen.Count > TypesMax || !seen.Add(type) || type.HasAttribute(KnownNames.MessagePackFormatter))
+            return null;
+        if (type is INamedTypeSymbol { Name: "ImmutableHashSet" or "ImmutableDictionary", TypeArguments.IsEmpty: false } table
+            && table.TypeArguments[0].SpecialType == SpecialType.System_String)
+            return table;
+        IEnumerable<ITypeSymbol> parts = type switch
+        {
+            IArrayTypeSymbol array => [array.ElementType],
+            INamedTypeSymbol named when ObjectRoots.IsOfFramework(named) => named.TypeArguments,
+            INamedTypeSymbol named => named.GetMembers()
+                .Where(static member => !member.IsStatic && !member.HasAttribute(KnownNames.MessagePackFormatter))
+                .Where(static member => !member.HasAttribute(KnownNames.IgnoreMember) && !member.HasAttribute(KnownNames.IgnoreDataMember))
+                .Select(static member => member switch
+                {
+                    IFieldSymbol { AssociatedSymbol: null } field => field.Type,
+                    IPropertySymbol { GetMethod: { } getter } property when Accessors.ReturnsItsField(getter) => property.Type,
+                    _ => null,
+                })
+                .Append(named.BaseType)
+                .OfType<ITypeSymbol>(),
+            _ => [],
+        };
+        return parts.Select(part => FindRandomOrder(part, seen)).FirstOrDefault(static found => found is not null);
+    }
+}
