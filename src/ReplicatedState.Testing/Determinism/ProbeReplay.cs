@@ -1,4 +1,7 @@
+using System.Buffers;
 using System.Globalization;
+using System.IO.Hashing;
+using MessagePack;
 using ReplicatedState.Testing.Replay;
 using ReplicatedState.Timers;
 
@@ -25,7 +28,8 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
         for (int i = 0; i < outcomes.Length; i++)
         {
             outcomes[i] = replay.Execute(calls[i].Payload, calls[i].IsQuery, calls[i].InPages, calls[i].Stamp);
-            if (calls[i].IsQuery || snapshotEvery == 0 || ++commands % snapshotEvery != 0)
+            bool isDue = !calls[i].IsQuery && snapshotEvery > 0 && ++commands % snapshotEvery == 0;
+            if (!isDue && !(snapshotEvery > 0 && i == outcomes.Length - 1))
                 continue;
             restoreFailure = replay.Restore(outcomes[i].StateHash);
             if (restoreFailure is not null)
@@ -50,7 +54,18 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
             return $"its snapshot can't be {(e is InvalidSnapshotException ? "read" : "written")}: {e.Message}";
         }
 
-        return _replica.ComputeStateHash() == expected ? null : "the state that was restored from its snapshot is a different one";
+        return ComputeHash() == expected ? null : "the state that was restored from its snapshot is a different one";
+    }
+
+    /// <summary>Covers what replicas must agree on besides replies: the state, the timers, and the last command's events.</summary>
+    private UInt128 ComputeHash()
+    {
+        var effects = new ArrayBufferWriter<byte>();
+        var writer = new MessagePackWriter(effects);
+        Timers.Write(ref writer);
+        writer.WriteRaw(_replica.LastEvents);
+        writer.Flush();
+        return _replica.ComputeStateHash() ^ XxHash128.HashToUInt128(effects.WrittenSpan);
     }
 
     /// <summary>The timers that commands have set.</summary>
@@ -63,7 +78,7 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
         try
         {
             RecordedReply reply = isQuery ? _replica.Query(payload, inPages) : _replica.Apply(payload, stamp);
-            return new ProbeOutcome(reply, _replica.ComputeStateHash());
+            return new ProbeOutcome(reply, ComputeHash());
         }
         catch (InsufficientExecutionStackException endless)
         {

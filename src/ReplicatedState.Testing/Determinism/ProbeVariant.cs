@@ -63,7 +63,7 @@ internal sealed record ProbeVariant(string Name, string Hint)
                 continue;
             string what = answersDiffer
                 ? $"answered {outcomes[i].Reply}, and {right.Reply} the first time"
-                : "left another state than the first time";
+                : "left another state than the first time, or other events or timers";
             return string.Create(
                 CultureInfo.InvariantCulture,
                 $"Executed again {Name}, call {i + 1}, {CallText.OfCall(definition, calls[i].Payload)}, {what}. Usual reasons: {Hint}.");

@@ -20,6 +20,9 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
     /// <summary>The timers that its commands have set.</summary>
     public TimerQueue Timers => Effects.Timers;
 
+    /// <summary>The encoded events of the last command.</summary>
+    public byte[] LastEvents { get; private set; } = [];
+
     private CommandEffects Effects => _context.Effects!;
 
     /// <summary>Executes a command as it was, or will be, executed elsewhere.</summary>
@@ -33,6 +36,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
         _context.Begin(stamp);
         RecordedReply reply = Reply(
             (ref MessagePackReader reader, ref MessagePackWriter writer) => Machine.Apply(ref reader, _context, ref writer), command);
+        LastEvents = reply.Status == ReplyStatus.Ok ? Effects.Events.Emitted.ToArray() : [];
         if (reply.Status == ReplyStatus.Ok)
             Effects.Commit(stamp.Index, stamp.Now.ToUnixTimeMilliseconds());
         else

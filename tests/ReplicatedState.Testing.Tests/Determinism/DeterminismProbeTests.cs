@@ -45,6 +45,14 @@ public sealed class DeterminismProbeTests
         FoundAsync<HashHazard, IHashHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherProcess);
 
     [Fact]
+    public Task A_difference_in_an_event_is_found() =>
+        FoundAsync<EventHazard, IEventHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherProcess);
+
+    [Fact]
+    public Task The_last_state_is_restored_however_few_commands_there_are() => Assert.ThrowsAsync<NondeterminismException>(() =>
+        DeterminismProbe.Of<StrictHazard>().RunAsync(async (IStrictHazardClient machine) => await machine.DoAsync("a", 97)));
+
+    [Fact]
     public Task A_combined_hash_code_is_found() =>
         FoundAsync<CombinedHashHazard, ICombinedHashHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherProcess);
 

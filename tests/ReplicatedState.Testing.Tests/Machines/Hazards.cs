@@ -54,6 +54,17 @@ public sealed partial class HashHazard
     public void Do(string name, int number) => _hash ^= name.GetHashCode(StringComparison.Ordinal);
 }
 
+/// <summary>Emits the hash code of a text.</summary>
+[ReplicatedStateMachine("event")]
+[Emits<int>(Name = "Hashed")]
+public sealed partial class EventHazard
+{
+    [State] private int _count;
+
+    [Command]
+    public void Do(string name, int number, CommandContext context) => context.Emit(name.GetHashCode(StringComparison.Ordinal) + _count++);
+}
+
 /// <summary>Depends on a combined hash code.</summary>
 [ReplicatedStateMachine("combined")]
 public sealed partial class CombinedHashHazard
