@@ -21,7 +21,8 @@ internal static class ReplacedComparer
             return;
         foreach (IOperation value in Branches(assignment.Value))
         {
-            if (CollectionComparers.Of(value, body) is not { } given || HasName(given, value.Type))
+            if (CollectionComparers.Of(value, body) is not { } given
+                || (HasName(given, value.Type) && !ReturnsToConstructors(member, given, body)))
                 continue;
 
             // If a new machine has no collection there, a snapshot restores one with the default comparer.
@@ -40,6 +41,12 @@ internal static class ReplacedComparer
     private static bool HasName(string comparer, ITypeSymbol? type) => CollectionComparers.IsText(type)
         && (comparer is "StringComparer.Ordinal" or "StringComparer.OrdinalIgnoreCase"
             || comparer.Length == 0 && CollectionComparers.KindOf(type) == CollectionComparer.Equality);
+
+    /// <summary>A snapshot names the default comparer only in place of an initializer's, so a restore keeps the constructor's.</summary>
+    private static bool ReturnsToConstructors(ISymbol member, string given, Body body) =>
+        given == CollectionComparers.Default
+        && !StateParser.HasInitializer(member)
+        && CollectionComparers.OfMember(member, body) != "StringComparer.Ordinal";
 
     /// <summary>Whether code runs before a snapshot is restored.</summary>
     public static bool IsConstruction(ISymbol owner) =>

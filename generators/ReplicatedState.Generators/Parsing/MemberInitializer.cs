@@ -35,39 +35,13 @@ internal static class MemberInitializer
     /// <summary>Whether the body of a constructor sets a member.</summary>
     public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) => AssignmentsOf(member, constructor).Any();
 
-    private static IEnumerable<AssignmentExpressionSyntax> AssignmentsOf(ISymbol member, IMethodSymbol constructor) =>
+    /// <summary>The assignments of a member in the bodies of a constructor and of those of the base classes.</summary>
+    public static IEnumerable<AssignmentExpressionSyntax> AssignmentsOf(ISymbol member, IMethodSymbol constructor) =>
         Bodies(constructor).SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>()).Where(assignment =>
             (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
                 ? access.Name
                 : assignment.Left) is IdentifierNameSyntax name
             && name.Identifier.ValueText == member.Name);
-
-    /// <summary>
-    /// Whether a member gets the same first value on every replica: its initializer and the constructors' assignments use only constants,
-    /// parameters, and the framework's text, durations and collections.
-    /// </summary>
-    public static bool IsRepeatable(ISymbol member, IMethodSymbol constructor, Compilation compilation) =>
-        AssignmentsOf(member, constructor).Select(static assignment => assignment.Right).Append(Of(member))
-            .All(value => value is null || IsRepeatable(value, compilation));
-
-    private static bool IsRepeatable(ExpressionSyntax initializer, Compilation compilation)
-    {
-        if (!compilation.ContainsSyntaxTree(initializer.SyntaxTree))
-            return false;
-#pragma warning disable RS1030 // Few members get here: those whose first value is no literal.
-        SemanticModel model = compilation.GetSemanticModel(initializer.SyntaxTree);
-#pragma warning restore RS1030
-        return initializer.DescendantNodesAndSelf()
-            .Where(static node => node is SimpleNameSyntax or BaseObjectCreationExpressionSyntax)
-            .All(node => model.GetSymbolInfo(node).Symbol switch
-            {
-                null or INamespaceOrTypeSymbol or IParameterSymbol or IFieldSymbol { IsConst: true } => true,
-                IFieldSymbol { IsReadOnly: true, ContainingNamespace.Name: "System" } => true,
-                { ContainingType.Name: "String" or "StringComparer" or "TimeSpan", Name: not "GetHashCode" } => true,
-                var member =>
-                    member.ContainingNamespace?.ToDisplayString() is "System.Collections.Generic" or "System.Collections.Immutable",
-            });
-    }
 
     private static IEnumerable<ConstructorDeclarationSyntax> Bodies(IMethodSymbol constructor)
     {

@@ -227,7 +227,7 @@ internal static class ObjectParser
                 ? "!"
                 : "",
             Initializer = text,
-            IsRepeatable = text is not null || MemberInitializer.IsRepeatable(slot, constructor, types.Compilation),
+            IsRepeatable = text is not null || new RepeatableValue(types.Compilation).Holds(slot, constructor),
         };
     }
 

@@ -125,13 +125,10 @@ internal static class StateParser
         property.ContainingType.GetMembers().OfType<IFieldSymbol>()
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
-    /// <summary>Whether the member gets a value in its declaration or from the constructor.</summary>
+    /// <summary>Whether the member gets a value in its declaration or, if it is read-only, from the constructor.</summary>
+    /// <remarks>A writable member that the constructor sets can't count: migrations in existing logs would give other results.</remarks>
     public static bool HasInitializer(ISymbol member) =>
-        member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null }
-        || ConstructorAssignments(member.ContainingType, member).Any(assignment =>
-            assignment.Parent is not InitializerExpressionSyntax
-            && assignment.FirstAncestorOrSelf<ConstructorDeclarationSyntax>()!.ParameterList.Parameters.Count == 0
-            && Sets(assignment.Left, assignment.Right, member.Name))
+        member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null or { IsInitOnly: true } }
         || member.DeclaringSyntaxReferences.Any(static reference => reference.GetSyntax() switch
         {
             VariableDeclaratorSyntax field => field.Initializer is { } initializer && !IsNullOrDefault(initializer.Value),
@@ -161,15 +158,6 @@ internal static class StateParser
             .Where(assignment => assignment.Left.DescendantNodesAndSelf()
                 .OfType<IdentifierNameSyntax>()
                 .Any(name => name.Identifier.ValueText == member.Name));
-
-    private static bool Sets(ExpressionSyntax target, ExpressionSyntax value, string member) => target switch
-    {
-        IdentifierNameSyntax name => name.Identifier.ValueText == member && !IsNullOrDefault(value),
-        MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax } own => Sets(own.Name, value, member),
-        TupleExpressionSyntax targets when value is TupleExpressionSyntax values =>
-            targets.Arguments.Zip(values.Arguments, (left, right) => Sets(left.Expression, right.Expression, member)).Contains(true),
-        _ => false,
-    };
 
     private static bool IsNullOrDefault(ExpressionSyntax value) => value switch
     {

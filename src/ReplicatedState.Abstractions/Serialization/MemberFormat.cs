@@ -17,23 +17,23 @@ public static class MemberFormat
     public static void WriteChange<T>(
         ref MessagePackWriter writer, string member, IEqualityComparer<T>? comparer, IEqualityComparer<T>? first, bool isMap)
     {
-        if (comparer is not null)
-            WriteChange(ref writer, member, KindOf(comparer), KindOf(first ?? EqualityComparer<T>.Default), isMap);
+        if (comparer is not null && first is not null)
+            WriteChange(ref writer, member, KindOf(comparer), KindOf(first), isMap);
     }
 
     /// <summary>Writes the order of a collection if a new machine has another one there.</summary>
     /// <exception cref="NotSupportedException">The comparer can't be stored in a snapshot.</exception>
     public static void WriteChange<T>(ref MessagePackWriter writer, string member, IComparer<T>? comparer, IComparer<T>? first, bool isMap)
     {
-        if (comparer is not null)
-            WriteChange(ref writer, member, KindOf(comparer), KindOf(first ?? Comparer<T>.Default), isMap);
+        if (comparer is not null && first is not null)
+            WriteChange(ref writer, member, KindOf(comparer), KindOf(first), isMap);
     }
 
     /// <summary>Rejects a dictionary whose value comparer a command has changed.</summary>
     /// <exception cref="NotSupportedException">The value comparer differs from that of a new machine.</exception>
     public static void RequireValueComparer<T>(string member, IEqualityComparer<T>? comparer, IEqualityComparer<T>? first)
     {
-        if (comparer is not null && !KindOf(comparer).Equals(KindOf(first ?? EqualityComparer<T>.Default)))
+        if (comparer is not null && first is not null && !KindOf(comparer).Equals(KindOf(first)))
             throw new NotSupportedException(
                 $"The state '{member}' has another comparer of its values than its initializer gave it ({comparer.GetType()}), "
                 + "which no snapshot can carry. Give it to the initializer.");

@@ -14,7 +14,7 @@ public sealed class HiddenCollectionTests
     [InlineData(
         "[State] private ICollection<string> _a = new HashSet<string>(); "
         + "[Command] public void Import(List<string> names) => _a = ⟦[.. names]⟧;")]
-    [InlineData("[State] private ICollection<int>? _a; [Command] public void Start() => _a = ⟦new HashSet<int>()⟧;")]
+    [InlineData("[State] private ICollection<int> _a; public M() => _a = ⟦new HashSet<int>()⟧;")]
     [InlineData("[State] private readonly IList<int> _a = ⟦new int[9]⟧;")]
     [InlineData(
         "[State] private IReadOnlyCollection<string> _a = []; "
@@ -64,7 +64,6 @@ public sealed class HiddenCollectionTests
     [InlineData(
         "[State] private int[] _a = new int[9]; [Transient] private ICollection<int> _b = []; "
         + "[Command] public void Start() => _b = new HashSet<int>();")]
-    [InlineData("[State] private ICollection<int> _a; public M() => _a = new HashSet<int>();")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Source(members));
 
     [Theory]

@@ -24,7 +24,8 @@ public sealed class ReplacedComparerTests
             [State] private Dictionary<string, int> _text = new(StringComparer.OrdinalIgnoreCase);
             [State] private SortedSet<string> _sortedText = new(StringComparer.Ordinal);
             [State] private FrozenDictionary<string, int> _prices = FrozenDictionary<string, int>.Empty;
-            public Stock() => _built = new(new Modulo(10));
+            [State] private HashSet<string> _tags;
+            public Stock() { _built = new(new Modulo(10)); _tags = new(StringComparer.OrdinalIgnoreCase); }
 
         """;
 
@@ -41,6 +42,7 @@ public sealed class ReplacedComparerTests
     [InlineData("[Command] public void Do(List<int> all) { var set = new HashSet<int>(all); _set = ⟦set⟧; }")]
     [InlineData("[Command] public void Do(bool all) => _set = all ? ⟦[.. _plain.Keys]⟧ : new(new Modulo(10));")]
     [InlineData("[Command] public void Do() => _built = ⟦_built.ToHashSet()⟧;")]
+    [InlineData("[Command] public void Do() => _tags = ⟦_tags.ToHashSet()⟧;")]
     [InlineData("[Command] public void Do() => _sorted = ⟦new(_sorted, new Modulo(7))⟧;")]
     [InlineData("[Command] public void Do(Dictionary<int, int> prices) => _frozen = ⟦prices.ToFrozenDictionary(new Modulo(10))⟧;")]
     [InlineData("[Command] public void Do(List<int> all) => _tree = ⟦all.ToImmutableSortedSet()⟧;")]

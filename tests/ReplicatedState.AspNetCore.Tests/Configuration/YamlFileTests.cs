@@ -19,7 +19,7 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n  security: { cluster_token:0123456789 }\n", "line 2: the key 'cluster_token' needs a colon and a space")]
     [InlineData("consensus:\n  security:\n    cluster_token: !Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
     [InlineData("consensus:\n  security:\n    cluster_token: &Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
-    [InlineData("consensus:\n  security:\n    cluster_token: !file /run/secrets/token\n", "line 3: YAML reads '!' and '&'")]
+    [InlineData("consensus:\n  security:\n    cluster_token: !file '/run/token'\n", "line 3: YAML reads '!' and '&'")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
 
@@ -30,6 +30,7 @@ public sealed class YamlFileTests
 
     [Theory]
     [InlineData("consensus:\n  node_id: n1\n  raft.heartbeat_interval: 50ms\n")]
+    [InlineData("x-defaults: &defaults\nconsensus:\n  node_id: ! n1\n  raft.heartbeat_interval: !!str 50ms\n")]
     [InlineData("consensus:\r\n  node_id: n1\r\n  raft:\r\n    heartbeat_interval: 50ms\r\n")]
     [InlineData("# a comment\n---\nconsensus: # another\n  node_id: 'n1'\n\n  raft: {heartbeat_interval: \"50ms\"}\n...\n")]
     [InlineData("consensus:\n  node_id:\tn1\t# after a tab\n  raft:\n    heartbeat_interval: 50ms   ")]

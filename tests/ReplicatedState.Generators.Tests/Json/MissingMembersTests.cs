@@ -102,6 +102,10 @@ public sealed class MissingMembersTests
         """{"c": 1}""",
         "93 07 C0 01")]
     [InlineData("record R(int A) { public TimeSpan B { get; set; } = TimeSpan.FromMinutes(A) + TimeSpan.Zero; }", """{"a": 1}""", "91 01")]
+    [InlineData(
+        "record R(int A) { public S? B { get; set; } = new S(); } public class S { public int[] C { get; set; } = Array.Empty<int>(); }",
+        """{"a": 1}""",
+        "91 01")]
     public void A_missing_member_gets_its_default(string type, string json, string expected) =>
         Assert.Equal(
             expected.Replace(" ", "", StringComparison.Ordinal),
@@ -133,6 +137,10 @@ public sealed class MissingMembersTests
     [InlineData("record R(int A) { public string B { get; set; } = $\"{Guid.NewGuid()}\"; }", """{"a": 1}""", "lacks 'b', text")]
     [InlineData(
         "class R { public R() => B = $\"{DateTime.UtcNow}\"; public required int A { get; set; } public string B; }",
+        """{"a": 1}""",
+        "lacks 'b', text")]
+    [InlineData(
+        "record R(int A) { public string B { get; set; } = Next(); static string Next() => $\"{Random.Shared.Next()}\"; }",
         """{"a": 1}""",
         "lacks 'b', text")]
     public void A_missing_member_without_a_default_is_refused(string type, string json, string why) =>

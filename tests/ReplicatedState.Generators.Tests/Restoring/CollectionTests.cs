@@ -4,24 +4,15 @@ namespace ReplicatedState.Generators.Tests.Restoring;
 public sealed class CollectionTests
 {
     [Fact]
-    public void A_comparer_from_the_constructor_does_not_return_after_a_command_has_replaced_it()
+    public void An_init_only_collection_keeps_the_constructors_comparer()
     {
         const string Source = """
             [ReplicatedStateMachine("tags")]
             public sealed partial class Tags
             {
-                [State] private HashSet<string> _tags;
-                [State] private ICollection<int> _numbers;
-                [State] private HashSet<string>? _later;
-                public Tags()
-                {
-                    (_tags, Counts) = (new(StringComparer.OrdinalIgnoreCase), new(StringComparer.Ordinal) { ["a"] = 1 });
-                    (_numbers, _later) = (new HashSet<int>(), Counts.Count > 1 ? new HashSet<string>() : null);
-                }
-                [Command] public int Add(int number) { _numbers.Add(number); return _numbers.Count; }
+                public Tags() => Counts = new(StringComparer.OrdinalIgnoreCase);
                 [State] public SortedDictionary<string, long> Counts { get; init; }
-                [Command] public void Replace() => (_tags, _later) = (["Ada"], new(StringComparer.OrdinalIgnoreCase) { "Bob" });
-                [Query] public bool Has(string tag) => _tags.Contains(tag) && _later!.Contains("BOB");
+                [Command] public void Add(string tag) => Counts[tag] = 1;
             }
 
             public static class Trial
@@ -29,14 +20,12 @@ public sealed class CollectionTests
                 public static string Run()
                 {
                     var tags = new Tags();
-                    tags.Replace();
-                    tags.Add(1);
-                    Tags again = Restart.Of(tags);
-                    return $"{again.Has("Ada")} {again.Has("ADA")} {again.Counts.Count} {again.Add(1)}";
+                    tags.Add("Ada");
+                    return $"{Restart.Of(tags).Counts["ADA"]}";
                 }
             }
             """;
-        Assert.Equal("True False 1 1", Trial.Run(Source));
+        Assert.Equal("1", Trial.Run(Source));
     }
 
     [Fact]

@@ -5,6 +5,8 @@ using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Administration;
 
@@ -217,26 +219,35 @@ public sealed class VersionActivationTests
     }
 
     [Fact]
-    public void Automatic_activation_does_not_trust_a_trial_from_before_a_rollback()
+    public void Automatic_activation_does_not_trust_a_trial_from_an_earlier_leadership()
     {
         TestCluster cluster = OldCluster(auto: true);
-        (TestNode trying, TestNode leader, TestNode last) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        (TestNode trying, TestNode other) = (cluster.Nodes[0], cluster.Nodes[1]);
         Install<SecondWithMigration>(cluster, trying);
-        Install<SecondWithMigration>(cluster, leader);
-        PoisonWithout(cluster, trying, leader);
-        Run(cluster, Tally.Add(SecondWithMigration.Poison, -1));
-        Install<SecondWithMigration>(cluster, last, settled: false);
-        cluster.RunFor(3_000);
-        Install<First>(cluster, last, settled: false);
-        cluster.RunFor(3_000);
-        cluster.Network.Heal(); // the trial passes
-        cluster.RunFor(20_000);
+        Install<SecondWithMigration>(cluster, other);
+        Lead(other, TestCluster.Machine);
+        Lead(trying, SystemMachine.MachineName);
+        Install<SecondWithMigration>(cluster, cluster.Nodes[2], settled: false);
+        cluster.RunUntil(() => trying.Running!.RunningParts.View.State.VersionOnAll(TestCluster.Machine) == 2);
+
+        // The trial passes, and the activation reaches nobody.
+        ulong proposed = trying.Inspect(SystemMachine.MachineName).LastIndex + 1;
+        cluster.Network.Judge = (from, _, lane, _) => from == trying.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        cluster.RunUntil(() => trying.Group(SystemMachine.MachineName)!.LastIndex >= proposed);
         Run(cluster, Tally.Add(SecondWithMigration.Poison, 1));
+        cluster.Network.Isolate(trying.Address, cluster.Nodes.Select(static node => node.Address));
+        cluster.Network.Judge = null;
+        cluster.RunFor(20_000);
+        cluster.Network.Heal();
+        cluster.RunFor(5_000);
+        Lead(trying, SystemMachine.MachineName);
+        cluster.RunFor(5_000);
 
-        Install<SecondWithMigration>(cluster, last, settled: false);
-        cluster.RunFor(10_000);
-
+        Assert.True(trying.Leads(SystemMachine.MachineName));
         Assert.All(cluster.Nodes, node => Assert.Equal((1, null), (node.Group()!.MachineVersion, node.Group()!.HaltReason)));
+
+        void Lead(TestNode node, string group) =>
+            Await(cluster, node.Administer(AdministrationAction.TransferLeadership, node.Name, group: group));
     }
 
     [Fact]

@@ -7,7 +7,11 @@ internal abstract record SettingNode(int Line);
 /// <summary>A single value.</summary>
 /// <param name="Line">The line, counted from 1.</param>
 /// <param name="Text">The text; null if the file leaves the value open (nothing, <c>~</c> or <c>null</c>).</param>
-internal sealed record SettingText(int Line, string? Text) : SettingNode(Line);
+internal sealed record SettingText(int Line, string? Text) : SettingNode(Line)
+{
+    /// <summary>Whether YAML took a part of the value for a tag, or all of it for an anchor, so that the text lacks it.</summary>
+    public bool IsMisread { get; init; }
+}
 
 /// <summary>A list.</summary>
 /// <param name="Line">The line, counted from 1.</param>

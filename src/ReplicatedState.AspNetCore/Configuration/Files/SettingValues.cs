@@ -86,6 +86,9 @@ internal sealed class SettingValues
                 for (int i = 0; i < list.Items.Count; i++)
                     Add(ConfigurationPath.Combine(path, i.ToString(CultureInfo.InvariantCulture)), list.Items[i]);
                 break;
+            // The text may be a secret, so the message doesn't quote it.
+            case SettingText { IsMisread: true } when IsSection(path.Split(':')[0]) && Paths.Contains(KeyOf(path)):
+                throw Mistake(node.Line, "YAML reads '!' and '&' as a tag or an anchor: remove that, or put the whole value in quotes");
             case SettingText { Text: { } text }:
                 Values[path] = Expand(text, node.Line);
                 if (KeyName.Normalize(path).EndsWith("securityclustertoken", StringComparison.Ordinal)
@@ -105,7 +108,10 @@ internal sealed class SettingValues
         var seen = new Dictionary<string, int>(StringComparer.OrdinalIgnoreCase);
         foreach (SettingEntry entry in map.Entries)
         {
-            if (isOurs && entry.Value is SettingText { Text: null } && entry.Key.Split(':', '=') is [var key, _, ..] && IsKey(path, key))
+            if (isOurs
+                && entry.Value is SettingText { Text: null }
+                && entry.Key.Split(':', '=') is [var key, _, ..]
+                && Paths.Contains(KeyOf($"{path}:{key}")))
                 throw Mistake(entry.Line, $"the key '{key}' needs a colon and a space before its value");
             if (!seen.TryAdd(IdentityOf(entry), entry.Line))
                 throw Mistake(
@@ -123,8 +129,7 @@ internal sealed class SettingValues
         string PathOf(SettingEntry entry) => path.Length == 0 ? entry.Key : ConfigurationPath.Combine(path, entry.Key);
     }
 
-    private static bool IsKey(string section, string key) =>
-        Paths.Contains(KeyName.NormalizePath(string.Join('.', section.Split(':').SkipWhile(IsSection).Append(key))));
+    private static string KeyOf(string path) => KeyName.NormalizePath(string.Join('.', path.Split(':').SkipWhile(IsSection)));
 
     private string Expand(string text, int line)
     {

@@ -69,13 +69,9 @@ internal sealed class YamlSettings
         if (start is AnchorAlias alias)
             return _anchors.GetValueOrDefault(alias.Value.Value)
                 ?? throw Mistake(line, $"'*{alias.Value.Value}' refers to an anchor '&{alias.Value.Value}', and none ends above this line");
-        // The text may be a secret, so the message doesn't quote it.
-        if (start is Scalar { Style: ScalarStyle.Plain } plain
-            && (plain.Tag is { IsEmpty: false, IsLocal: true } || (!plain.Anchor.IsEmpty && plain.Value.Length == 0)))
-            throw Mistake(line, "YAML reads '!' and '&' at the start of a value as a tag or an anchor: put the value in quotes");
         SettingNode node = start switch
         {
-            Scalar scalar => new SettingText(line, IsOpen(scalar) ? null : scalar.Value),
+            Scalar scalar => new SettingText(line, IsOpen(scalar) ? null : scalar.Value) { IsMisread = IsMisread(scalar) },
             SequenceStart => ReadList(line, depth),
             MappingStart => ReadMap(line, depth),
             _ => throw Mistake(line, "this is neither a value nor a list nor a key"),
@@ -125,6 +121,10 @@ internal sealed class YamlSettings
         _parser.MoveNext();
         return _parser.Current ?? throw Mistake(ConfigurationText.LineAt(_text, _text.Length), "the file ends too early");
     }
+
+    private static bool IsMisread(Scalar scalar) =>
+        scalar.Tag is { IsEmpty: false, IsNonSpecific: false, IsLocal: true }
+        || scalar is { Anchor.IsEmpty: false, Style: ScalarStyle.Plain, Value: "" };
 
     /// <summary>Whether a value is left open. A quoted text is never that.</summary>
     private static bool IsOpen(Scalar scalar) =>
