@@ -132,7 +132,7 @@ internal sealed record MemberModel(
     /// <summary>Whether its declaration gives it a value in every new object, so that JSON may omit it.</summary>
     public bool HasInitializer { get; init; }
 
-    /// <summary>Whether that value is the same on every replica, so that each may compute it for a command that lacks the member.</summary>
+    /// <summary>Whether each replica may compute that value for a command that lacks it. Set only where JSON has no other way.</summary>
     public bool IsRepeatable { get; init; }
 
     /// <summary>

@@ -76,6 +76,9 @@ internal static class ObjectParser
             return null;
         }
 
+        bool isCreatable = constructor.Parameters.IsEmpty
+            && RunsInitializers(constructor)
+            && !slots.Any(static slot => slot is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true });
         var members = new List<MemberModel>();
         foreach (ISymbol? slot in slots)
         {
@@ -91,6 +94,8 @@ internal static class ObjectParser
                 return null;
             }
 
+            if (!isCreatable && member is { HasInitializer: true, Initializer: null, Role: MemberRole.Assignment })
+                member = member with { IsRepeatable = new RepeatableValue(types.Compilation).Holds(slot, constructor) };
             members.Add(isNamed ? member with { Key = ObjectMembers.NameOf(slot) } : member);
         }
 
@@ -124,9 +129,7 @@ internal static class ObjectParser
             IsReference = type.IsReferenceType,
             IsNamed = isNamed,
             IsOpen = type is { IsReferenceType: true, IsSealed: false },
-            IsCreatable = constructor.Parameters.IsEmpty
-                && RunsInitializers(constructor)
-                && !slots.Any(static slot => slot is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }),
+            IsCreatable = isCreatable,
             ShortName = type.Name,
             Members = members.ToEquatableArray(),
             Creation = ObjectCreation.Parse(type, slots, members, constructor, types),
@@ -227,7 +230,6 @@ internal static class ObjectParser
                 ? "!"
                 : "",
             Initializer = text,
-            IsRepeatable = text is not null || new RepeatableValue(types.Compilation).Holds(slot, constructor),
         };
     }
 
