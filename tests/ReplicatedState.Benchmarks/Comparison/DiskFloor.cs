@@ -17,7 +17,10 @@ internal static partial class DiskFloor
     private static double Measure(string path)
     {
         using SafeFileHandle file = File.OpenHandle(path, FileMode.Create, FileAccess.Write);
-        RandomAccess.Write(file, new byte[Syncs * EntryBytes], 0);
+        // Linux caches one large write in large folios, which makes every later sync slower than the stores' own.
+        byte[] page = new byte[Environment.SystemPageSize];
+        for (int at = 0; at < Syncs * EntryBytes; at += page.Length)
+            RandomAccess.Write(file, page, at);
         RandomAccess.FlushToDisk(file);
         byte[] entry = new byte[EntryBytes];
         var time = Stopwatch.StartNew();
