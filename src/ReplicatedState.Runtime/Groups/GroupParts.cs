@@ -91,8 +91,10 @@ internal sealed class GroupParts
         Hasher = new StateHasher(node, group, Machine, Loans, Apply, own, states);
         Confirmation = new HashConfirmation(node, group, Core, applied, Reports, services.Sender, log.Snapshot.Index);
         Trust = new ReplicaTrust(node, group, view, Core, Machine, own, Confirmation, sentences, Calls, services.Snapshots, mail);
+        var witnesses = new Witnesses(Core, Reports, patienceMs: 2L * raft.ElectionTimeoutMaxMs);
+        var orders = new StateHashOrders(Core, own, Reports, firstPauseMs: 2L * raft.ElectionTimeoutMaxMs);
         Comparison = new LeaderComparison(
-            node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, applied, states);
+            node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, witnesses, orders, applied, states);
         Incoming = new IncomingCalls(Core, Machine, Trust, Queries, Watches, Proposals, Completions);
         Encoding = new EncodingAgreement(
             node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.Supervisor);

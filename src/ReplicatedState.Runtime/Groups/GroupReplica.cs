@@ -98,7 +98,7 @@ internal sealed class GroupReplica
         Parts.Succession.Look(_core.Status.Applied, nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
-        Parts.Confirmation.AnswerFollowers(nowMs);
+        Parts.Confirmation.Look(nowMs);
         Parts.Time.Look(nowMs);
         Parts.Capture.RecordIfConfirmed(nowMs);
         Parts.Capture.RequestIfDue(nowMs);
@@ -281,8 +281,7 @@ internal sealed class GroupReplica
             Parts.Reads.OnFailed(failed);
         foreach (SnapshotNeed need in effects.SnapshotNeeds)
         {
-            // A state that may be wrong is sent to no member; the core will ask again.
-            if (Parts.Trust.MaySend(Parts.Log.Snapshot.Index))
+            if (Parts.Comparison.MaySend(need.Follower, Parts.Log.Snapshot.Index))
                 _services.Snapshots.Send(Mail, need.Follower, Parts.Log.Snapshot);
             else
                 _core.ReportSnapshot(need.Follower, ok: false);

@@ -5,7 +5,7 @@ using ReplicatedState.Runtime.Transport;
 namespace ReplicatedState.Runtime.Wire;
 
 /// <summary>
-/// What a member reports to its leader about itself, beyond what Raft needs. A report may be lost, and is repeated while anything is wrong.
+/// What a member reports to its leader about itself, beyond what Raft needs. A report may be lost, and is repeated.
 /// </summary>
 /// <param name="Group">The group.</param>
 /// <param name="SnapshotIndex">The index of the member's newest snapshot.</param>
@@ -28,7 +28,7 @@ internal readonly record struct ReplicaReport(GroupId Group, ulong SnapshotIndex
     /// <summary>The hash of its whole state at the last index where one was ordered; default if there was none.</summary>
     public HashCheckpoint State { get; init; }
 
-    /// <summary>Whether the report has to be repeated: anything is wrong, or the member waits for an answer.</summary>
+    /// <summary>Whether the report is repeated steadily: anything is wrong, or the member waits for an answer.</summary>
     public bool IsRepeated => Refusal.Length > 0 || Standing != ReplicaStanding.Trusted || Since > 0;
 
     /// <inheritdoc/>

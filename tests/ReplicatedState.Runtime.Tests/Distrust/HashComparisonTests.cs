@@ -152,7 +152,7 @@ public sealed class HashComparisonTests
     private List<(JudgementKind Kind, int Member)> Judge(Configuration members)
     {
         var judgements = new List<Judgement>();
-        _comparison.Judge(members, member => !_distrusted.Contains(member), judgements);
+        _comparison.Judge(members, member => !_distrusted.Contains(member), isStranded: static _ => false, judgements);
         return [.. judgements.Select(judgement => (judgement.Kind, (int)judgement.Member.Value))];
     }
 }

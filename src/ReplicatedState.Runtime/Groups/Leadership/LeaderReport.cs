@@ -25,8 +25,12 @@ internal sealed class LeaderReport(
     PeerSender sender)
 {
     private (RaftId Leader, ulong Term, ReplicaReport Report, long AtMs) _last;
+    private long _pauseMs;
 
-    /// <summary>Reports each change once. What is wrong is repeated, because the leader drops it after a while otherwise.</summary>
+    /// <summary>
+    /// Reports each change. What is wrong is repeated steadily, because the leader drops it after a while. Anything else is repeated after
+    /// doubling pauses: that makes up for a lost report, and fades at rest.
+    /// </summary>
     public void SendIfDue(long nowMs)
     {
         CoreStatus status = core.Status;
@@ -39,9 +43,11 @@ internal sealed class LeaderReport(
 
         ReplicaReport report = Write(nowMs);
         bool isNews = _last.Leader != leader || _last.Term != status.HardState.Term || _last.Report != report;
-        bool isDue = report.IsRepeated && nowMs - _last.AtMs >= node.Options.Raft.ElectionTimeoutMinMs;
-        if ((isNews || isDue) && sender.TrySend(leader, Lane.Control, FrameKind.Report, report))
-            _last = (leader, status.HardState.Term, report, nowMs);
+        bool isDue = nowMs - _last.AtMs >= _pauseMs;
+        if (!(isNews || isDue) || !sender.TrySend(leader, Lane.Control, FrameKind.Report, report))
+            return;
+        _last = (leader, status.HardState.Term, report, nowMs);
+        _pauseMs = isNews || report.IsRepeated ? node.Options.Raft.ElectionTimeoutMinMs : 2 * _pauseMs;
     }
 
     /// <summary>

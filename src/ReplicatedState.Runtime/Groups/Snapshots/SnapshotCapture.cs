@@ -239,7 +239,7 @@ internal sealed class SnapshotCapture(
     private void Record()
     {
         (SnapshotMeta meta, long sinceUs) = _saved!.Value;
-        (_saved, _providedByMs, confirmation.Awaited) = (null, long.MaxValue, 0);
+        (_saved, _providedByMs) = (null, long.MaxValue);
         _beganUs += node.Clock.MonotonicUs - sinceUs; // the metric shows the work, without the wait
         if (IsVoid(meta.Index))
             End();

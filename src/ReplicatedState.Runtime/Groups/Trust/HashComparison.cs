@@ -45,7 +45,7 @@ internal sealed class HashComparison(RaftId self)
     }
 
     /// <summary>Adds a judgement for every member that differs from the leader.</summary>
-    public void Judge(Configuration members, Predicate<RaftId> isTrusted, List<Judgement> into)
+    public void Judge(Configuration members, Predicate<RaftId> isTrusted, Predicate<RaftId> isStranded, List<Judgement> into)
     {
         foreach (RaftId member in members.Members())
         {
@@ -54,7 +54,7 @@ internal sealed class HashComparison(RaftId self)
             Judgement best = default;
             foreach (HashCheckpoint differs in claims.Differing)
             {
-                var judgement = new Judgement(Judge(members, member, differs, isTrusted), member, differs);
+                var judgement = new Judgement(Judge(members, member, differs, isTrusted, isStranded), member, differs);
                 bool isDecided = judgement.Kind is JudgementKind.MemberInMinority or JudgementKind.LeaderInMinority;
                 if (isDecided || judgement.Kind > best.Kind)
                     best = judgement;
@@ -66,23 +66,29 @@ internal sealed class HashComparison(RaftId self)
         }
     }
 
-    private JudgementKind Judge(Configuration members, RaftId member, HashCheckpoint differs, Predicate<RaftId> isTrusted)
+    /// <summary>Whether a member has reported a hash that the leader doesn't have, or may yet do so.</summary>
+    public bool MayShare(RaftId member, HashCheckpoint differs) => HasSaid(member, differs) || IsSilent(member, differs.Index);
+
+    private JudgementKind Judge(
+        Configuration members, RaftId member, HashCheckpoint differs, Predicate<RaftId> isTrusted, Predicate<RaftId> isStranded)
     {
         if (HasMajority(members, differs.Index, isTrusted))
             return JudgementKind.MemberInMinority;
-        if (!isTrusted(member))
+        if (!isTrusted(member) || !members.IsVoter(member))
             return JudgementKind.Undecided;
         bool Sides(RaftId voter) => voter != self && isTrusted(voter) && HasSaid(voter, differs);
         if (members.HasQuorum(Sides))
             return JudgementKind.LeaderInMinority;
         foreach (RaftId voter in members.Voters.Union(members.OutgoingVoters))
         {
-            if (voter != self && isTrusted(voter) && EqualAt(voter).Index < differs.Index && !HasSaidAnything(voter, differs.Index))
+            if (voter != self && isTrusted(voter) && !isStranded(voter) && IsSilent(voter, differs.Index))
                 return JudgementKind.Undecided;
         }
 
         return JudgementKind.NoMajority;
     }
+
+    private bool IsSilent(RaftId voter, ulong index) => EqualAt(voter).Index < index && !HasSaidAnything(voter, index);
 
     private bool HasSaid(RaftId voter, HashCheckpoint what) =>
         _members.TryGetValue(voter, out HashClaims? claims) && claims.Differing.Contains(what);

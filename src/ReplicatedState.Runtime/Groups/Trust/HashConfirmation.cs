@@ -25,8 +25,11 @@ internal sealed class HashConfirmation(
     private ulong _confirmed = snapshotIndex;
     private long _nextAnswerMs;
 
-    /// <summary>The index that this replica wants confirmed; 0 if there is none.</summary>
-    public ulong Awaited { get; set; }
+    /// <summary>
+    /// The index of the last saved snapshot until it is confirmed; then 0. Also one that was recorded without waiting needs that, to be
+    /// sent while in doubt.
+    /// </summary>
+    public ulong Awaited { get => field > _confirmed ? field : 0; set; }
 
     private bool Leads => core.Role == RaftRole.Leader;
 
@@ -47,13 +50,14 @@ internal sealed class HashConfirmation(
     }
 
     /// <summary>The leader's snapshot has replaced the state.</summary>
-    public void OnStateReplaced(ulong index) => _confirmed = index;
+    public void OnStateReplaced(ulong index) => (_confirmed, Awaited) = (index, 0);
 
-    /// <summary>Answers the followers whose index is confirmed. The answer is repeated while they ask.</summary>
-    public void AnswerFollowers(long nowMs)
+    /// <summary>On the leader: confirms its own index, and answers the followers whose index is confirmed, as long as they ask.</summary>
+    public void Look(long nowMs)
     {
         if (!Leads || nowMs < _nextAnswerMs)
             return;
+        IsConfirmed(Awaited);
         foreach (RaftId member in core.Status.Configuration.Members())
         {
             ulong awaited = reports.AwaitedBy(member, nowMs);

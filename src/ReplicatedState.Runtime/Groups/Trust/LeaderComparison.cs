@@ -1,5 +1,4 @@
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
@@ -12,95 +11,82 @@ namespace ReplicatedState.Runtime.Groups;
 /// The leader compares the members' hashes with its own. A member that differs from a majority is told to quarantine itself. A leader that
 /// differs from a majority quarantines itself and transfers leadership.
 /// </summary>
-internal sealed class LeaderComparison
+internal sealed class LeaderComparison(
+    NodeContext node,
+    ClusterGroup group,
+    ClusterView view,
+    RaftCore core,
+    GroupMachineSlot machine,
+    OwnHashes own,
+    ReplicaTrust trust,
+    DistrustSentences sentences,
+    MemberReports reports,
+    PeerSender sender,
+    Witnesses witnesses,
+    StateHashOrders orders,
+    HashComparison applied,
+    HashComparison states)
 {
-    private readonly NodeContext _node;
-    private readonly ClusterGroup _group;
-    private readonly ClusterView _view;
-    private readonly RaftCore _core;
-    private readonly GroupMachineSlot _machine;
-    private readonly OwnHashes _own;
-    private readonly ReplicaTrust _trust;
-    private readonly DistrustSentences _sentences;
-    private readonly MemberReports _reports;
-    private readonly PeerSender _sender;
-    private readonly HashComparison _applied;
-    private readonly HashComparison _states;
-    private readonly Func<ulong, UInt128?> _ownApplyHash;
-    private readonly Func<ulong, UInt128?> _ownStateHash;
-    private readonly Predicate<RaftId> _isTrusted;
+    private readonly Func<ulong, UInt128?> _ownApplyHash = own.ApplyAt;
+    private readonly Func<ulong, UInt128?> _ownStateHash = own.StateAt;
+    private readonly Predicate<RaftId> _isTrusted = reports.IsTrusted;
+    private readonly Predicate<RaftId> _isStranded = witnesses.IsStranded;
     private readonly List<Judgement> _judgements = [];
     private readonly Dictionary<RaftId, (Verdict Verdict, long AtMs)> _told = [];
     private Verdict _noMajority;
-    private long _stateOrderedAtMs;
     private bool _isLookMissed;
 
-    public LeaderComparison(
-        NodeContext node,
-        ClusterGroup group,
-        ClusterView view,
-        RaftCore core,
-        GroupMachineSlot machine,
-        OwnHashes own,
-        ReplicaTrust trust,
-        DistrustSentences sentences,
-        MemberReports reports,
-        PeerSender sender,
-        HashComparison applied,
-        HashComparison states)
-    {
-        _node = node;
-        _group = group;
-        _view = view;
-        _core = core;
-        _machine = machine;
-        _own = own;
-        _trust = trust;
-        _sentences = sentences;
-        _reports = reports;
-        _sender = sender;
-        _applied = applied;
-        _states = states;
-        _ownApplyHash = own.ApplyAt;
-        _ownStateHash = own.StateAt;
-        _isTrusted = reports.IsTrusted;
-    }
+    private bool Leads => core.Role == RaftRole.Leader;
 
-    private bool Leads => _core.Role == RaftRole.Leader;
+    private bool IsStateUndecided => trust is { Standing: ReplicaStanding.Doubted, DoubtOf: HashKind.State }
+        || _judgements.Exists(static judgement => judgement.Kind == JudgementKind.Undecided);
 
     /// <summary>Records the apply hash that a member sent with its heartbeat response.</summary>
     public void OnClaim(in Message answer)
     {
-        if (Leads && answer.Term == _core.Status.HardState.Term && answer.Applied.Index > 0)
-            _applied.Take(answer.From, answer.Applied, answer.SentAtMs);
+        if (Leads && answer.Term == core.Status.HardState.Term && answer.Applied.Index > 0)
+            applied.Take(answer.From, answer.Applied, answer.SentAtMs);
     }
 
     /// <summary>Forgets a member's hashes, because its state is being replaced, or was.</summary>
     public void Forget(RaftId member, long nowMs)
     {
-        _applied.Forget(member, nowMs);
-        _states.Forget(member, nowMs);
+        applied.Forget(member, nowMs);
+        states.Forget(member, nowMs);
+    }
+
+    /// <summary>Whether a member that needs this leader's snapshot may get it. The core asks again after a refusal.</summary>
+    public bool MaySend(RaftId member, ulong snapshotIndex)
+    {
+        bool maySend = trust.MaySend(snapshotIndex);
+        if (maySend)
+            witnesses.Clear();
+        else
+            witnesses.OnSnapshotRefused(member);
+        return maySend;
     }
 
     /// <summary>Forgets what was compared, because the term or the leader has changed.</summary>
     public void OnLeaderChanged(RaftId leader)
     {
-        _applied.Clear();
-        _states.Clear();
+        applied.Clear();
+        states.Clear();
         _told.Clear();
+        witnesses.Clear();
+        orders.OnLeaderChanged();
         // Members in quarantine report no hashes, so this node couldn't reach the verdict again. Another leader judges anew.
-        if (!leader.IsNone && leader != _node.Identity.RaftId)
+        if (!leader.IsNone && leader != node.Identity.RaftId)
             _noMajority = default;
     }
 
     /// <summary>Compares what has arrived, and acts on the differences.</summary>
     public void Look(long nowMs)
     {
-        _isLookMissed = _machine.IsLent;
-        if (!Leads || _trust.Standing is ReplicaStanding.Quarantined or ReplicaStanding.Proving || _machine.Machine is not { } machine)
+        _isLookMissed = machine.IsLent;
+        if (!Leads || trust.Standing is ReplicaStanding.Quarantined or ReplicaStanding.Proving || machine.Machine is not { } current)
             return;
-        Configuration members = _core.Status.Configuration;
-        _applied.Compare(_ownApplyHash, machine.AppliedIndex);
+        Configuration members = core.Status.Configuration;
+        applied.Compare(_ownApplyHash, current.AppliedIndex);
         CompareStates(members, nowMs);
         if (TryConclude(HashKind.Apply, members, nowMs)
             && TryConclude(HashKind.State, members, nowMs)
@@ -120,9 +106,9 @@ internal sealed class LeaderComparison
     {
         if (!Leads)
             return "This node doesn't lead the group.";
-        if (_machine.HaltReason is { } reason)
+        if (machine.HaltReason is { } reason)
             return reason;
-        ProposeStateHash();
+        orders.Order();
         return null;
     }
 
@@ -131,99 +117,106 @@ internal sealed class LeaderComparison
     /// </summary>
     public StateComparison? Describe(Configuration members)
     {
-        if (!Leads || _own.State.Index == 0)
+        if (!Leads || own.State.Index == 0)
             return null;
         var equal = new List<string>();
         var differing = new List<string>();
         var silent = new List<string>();
         foreach (RaftId member in members.Members())
         {
-            bool isEqual = member == _node.Identity.RaftId || _states.EqualAt(member).Index == _own.State.Index;
-            (isEqual ? equal : _states.Differs(member) || !_isTrusted(member) ? differing : silent).Add(_view.NameOf(member));
+            bool isEqual = member == node.Identity.RaftId || states.EqualAt(member).Index == own.State.Index;
+            (isEqual ? equal : states.Differs(member) || !reports.IsTrusted(member) ? differing : silent).Add(view.NameOf(member));
         }
 
-        return new StateComparison(_own.State.Index, _own.State.Hash, equal, differing, silent);
+        return new StateComparison(own.State.Index, own.State.Hash, equal, differing, silent);
     }
 
     /// <summary>Whether a member has this leader's apply hash at an index or later; null if that isn't known.</summary>
     public bool? Agrees(RaftId member, ulong index)
     {
-        if (_applied.Differs(member) || !_isTrusted(member))
+        if (applied.Differs(member) || !reports.IsTrusted(member))
             return false;
-        return _applied.EqualAt(member).Index >= index ? true : null;
+        return applied.EqualAt(member).Index >= index ? true : null;
     }
 
-    private HashComparison ComparisonOf(HashKind hash) => hash == HashKind.Apply ? _applied : _states;
-
-    private void ProposeStateHash()
-    {
-        _stateOrderedAtMs = _core.Clock.MonotonicMs;
-        _core.Propose([new ProposalData(EntryKind.Tick, Payload.Of(TickPayload.HashState))]);
-    }
+    private HashComparison ComparisonOf(HashKind hash) => hash == HashKind.Apply ? applied : states;
 
     /// <summary>
     /// Compares the state hashes that the members have reported with this leader's, at the index at which it has hashed its own state.
     /// </summary>
     private void CompareStates(Configuration members, long nowMs)
     {
-        ulong index = _own.State.Index;
+        ulong index = own.State.Index;
         if (index == 0)
             return;
         foreach (RaftId member in members.Members())
         {
-            HashCheckpoint state = _reports.Of(member).State;
+            HashCheckpoint state = reports.Of(member).State;
             // A hash of a state that is being replaced doesn't count.
-            if (_isTrusted(member) && state.Index == index && _states.EqualAt(member).Index == 0 && !_states.Differs(member))
-                _states.Take(member, state, nowMs);
+            if (reports.IsTrusted(member) && state.Index == index && states.EqualAt(member).Index == 0 && !states.Differs(member))
+                states.Take(member, state, nowMs);
         }
 
-        _states.Compare(_ownStateHash, index);
+        states.Compare(_ownStateHash, index);
     }
 
     /// <summary>Acts on the differences that were found; false if this leader is in the minority.</summary>
     private bool TryConclude(HashKind hash, Configuration members, long nowMs)
     {
         _judgements.Clear();
-        ComparisonOf(hash).Judge(members, _isTrusted, _judgements);
+        ComparisonOf(hash).Judge(members, _isTrusted, _isStranded, _judgements);
         foreach (Judgement judgement in _judgements)
         {
             if (judgement.Kind != JudgementKind.LeaderInMinority)
                 continue;
-            _trust.Quarantine(
-                judgement.Differs.Index, _sentences.Minority(new Verdict(_group.Id, 0, VerdictKind.Minority, hash, judgement.Differs)));
+            trust.Quarantine(
+                judgement.Differs.Index, sentences.Minority(new Verdict(group.Id, 0, VerdictKind.Minority, hash, judgement.Differs)));
             // This member agrees with the majority and leads next. It will find the members that don't.
-            _core.TransferLeadership(judgement.Member);
+            core.TransferLeadership(judgement.Member);
             return false;
         }
 
         foreach (Judgement judgement in _judgements)
-            ActOn(judgement, hash, nowMs);
+            ActOn(judgement, hash, members, nowMs);
+        if (hash == HashKind.State && _noMajority.At.Index == 0 && IsStateUndecided)
+            orders.RepeatIfMissed(members, nowMs);
         return true;
     }
 
-    private void ActOn(in Judgement judgement, HashKind hash, long nowMs)
+    private void ActOn(in Judgement judgement, HashKind hash, Configuration members, long nowMs)
     {
-        ReplicaStanding standing = _reports.StandingOf(judgement.Member);
-        if (standing == ReplicaStanding.Quarantined || _own.At(hash, judgement.Differs.Index) is not { } own)
+        ReplicaStanding standing = reports.StandingOf(judgement.Member);
+        if (standing == ReplicaStanding.Quarantined || own.At(hash, judgement.Differs.Index) is not { } ownHash)
             return;
         var verdict = new Verdict(
-            _group.Id, _core.Status.HardState.Term, VerdictKind.Minority, hash, new HashCheckpoint(judgement.Differs.Index, own));
+            group.Id, core.Status.HardState.Term, VerdictKind.Minority, hash, new HashCheckpoint(judgement.Differs.Index, ownHash));
         switch (judgement.Kind)
         {
             case JudgementKind.MemberInMinority:
+            case JudgementKind.Undecided when HasOnlyState(members) && !MayOutvote(members, hash, judgement.Differs):
                 Tell(judgement.Member, verdict, nowMs);
                 break;
             case JudgementKind.NoMajority:
-                _trust.Doubt(verdict, _view.NameOf(judgement.Member));
+                trust.Doubt(verdict, view.NameOf(judgement.Member));
                 if (_noMajority.At.Index == 0)
                     _noMajority = verdict with { Kind = VerdictKind.NoMajority };
                 break;
             case JudgementKind.Undecided when standing != ReplicaStanding.Proving:
-                _trust.Doubt(verdict, _view.NameOf(judgement.Member));
+                // A leader in doubt provides no snapshots, so a learner could keep the voters in quarantine.
+                if (members.IsVoter(judgement.Member))
+                    trust.Doubt(verdict, view.NameOf(judgement.Member));
                 Tell(judgement.Member, verdict with { Kind = VerdictKind.Doubt }, nowMs);
                 break;
         }
     }
+
+    /// <summary>Whether all other voters take their state from this leader, as after an operator's choice. None will ever decide.</summary>
+    private bool HasOnlyState(Configuration members) => trust.Standing == ReplicaStanding.Trusted
+        && members.Voters.Union(members.OutgoingVoters).All(voter => voter == node.Identity.RaftId || witnesses.IsReinstalled(voter));
+
+    /// <summary>Whether a majority may yet agree on another hash. Then this leader would be the wrong one.</summary>
+    private bool MayOutvote(Configuration members, HashKind hash, HashCheckpoint differs) =>
+        members.HasQuorum(voter => voter != node.Identity.RaftId && ComparisonOf(hash).MayShare(voter, differs));
 
     /// <summary>
     /// No majority agrees on a hash: followers quarantine themselves, then the leader. The leader waits until every other voter has
@@ -236,53 +229,48 @@ internal sealed class LeaderComparison
         bool haveAllStopped = true;
         foreach (RaftId member in members.Members())
         {
-            if (member == _node.Identity.RaftId || !members.IsVoter(member) || _reports.StandingOf(member) == ReplicaStanding.Quarantined)
+            if (member == node.Identity.RaftId || reports.StandingOf(member) == ReplicaStanding.Quarantined)
                 continue;
-            haveAllStopped = false;
-            Tell(member, _noMajority with { Term = _core.Status.HardState.Term }, nowMs);
+            haveAllStopped &= !members.IsVoter(member);
+            Tell(member, _noMajority with { Term = core.Status.HardState.Term }, nowMs);
         }
 
         if (haveAllStopped)
-            _trust.Quarantine(_noMajority.At.Index, _sentences.NoMajority(_noMajority));
+            trust.Quarantine(_noMajority.At.Index, sentences.NoMajority(_noMajority));
         return !haveAllStopped;
     }
 
     /// <summary>Clears the suspicion of members whose hash equals the leader's, and of this leader itself.</summary>
     private void ClearSuspicion(Configuration members, long nowMs)
     {
-        if (_trust.Standing == ReplicaStanding.Doubted && _noMajority.At.Index == 0)
-            ClearOwnSuspicion(members, nowMs);
-        if (_trust.Standing != ReplicaStanding.Trusted)
+        if (trust.Standing == ReplicaStanding.Doubted
+            && _noMajority.At.Index == 0
+            && ComparisonOf(trust.DoubtOf).HasMajority(members, trust.DoubtAt, _isTrusted))
+            trust.Clear(trust.DoubtAt);
+        if (trust.Standing != ReplicaStanding.Trusted)
             return;
+        witnesses.Clear();
         foreach (RaftId member in members.Members())
         {
-            ReplicaReport report = _reports.Of(member);
+            ReplicaReport report = reports.Of(member);
             if (report.Standing is not (ReplicaStanding.Doubted or ReplicaStanding.Proving))
                 continue;
             HashKind hash = report is { Standing: ReplicaStanding.Doubted, Since: (ulong)HashKind.State } ? HashKind.State : HashKind.Apply;
             HashCheckpoint equal = ComparisonOf(hash).EqualAt(member);
             ulong atLeast = report.Standing == ReplicaStanding.Proving ? Math.Max(1, report.Since) : 1;
             if (equal.Index >= atLeast && !ComparisonOf(hash).Differs(member))
-                Tell(member, new Verdict(_group.Id, _core.Status.HardState.Term, VerdictKind.Equal, hash, equal), nowMs);
+                Tell(member, new Verdict(group.Id, core.Status.HardState.Term, VerdictKind.Equal, hash, equal), nowMs);
         }
-    }
-
-    private void ClearOwnSuspicion(Configuration members, long nowMs)
-    {
-        if (ComparisonOf(_trust.DoubtOf).HasMajority(members, _trust.DoubtAt, _isTrusted))
-            _trust.Clear(_trust.DoubtAt);
-        else if (_trust.DoubtOf == HashKind.State && nowMs - _stateOrderedAtMs > 2L * _node.Options.Raft.ElectionTimeoutMaxMs)
-            ProposeStateHash(); // a member that was away may have missed this index, but can report a hash for a new one
     }
 
     private void Tell(RaftId member, in Verdict verdict, long nowMs)
     {
         bool isRepeated = _told.TryGetValue(member, out (Verdict Verdict, long AtMs) last) && last.Verdict == verdict;
-        if (isRepeated && nowMs - last.AtMs < _node.Options.Raft.HeartbeatIntervalMs)
+        if (isRepeated && nowMs - last.AtMs < node.Options.Raft.HeartbeatIntervalMs)
             return;
         _told[member] = (verdict, nowMs);
         if (!isRepeated)
-            _node.Log.Judged(_group.Id, _group.Name, _view.NameOf(member), verdict.Kind, verdict.At.Index);
-        _sender.TrySend(member, Lane.Control, FrameKind.Verdict, verdict);
+            node.Log.Judged(group.Id, group.Name, view.NameOf(member), verdict.Kind, verdict.At.Index);
+        sender.TrySend(member, Lane.Control, FrameKind.Verdict, verdict);
     }
 }

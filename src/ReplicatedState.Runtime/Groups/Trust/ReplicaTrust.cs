@@ -33,6 +33,7 @@ internal sealed class ReplicaTrust(
     private QuarantineRecord? _quarantine;
     private bool _isQuarantineKept;
     private bool _isReleasing;
+    private bool _wasProving;
     private ulong _replacedAt;
     private ulong _proveAt;
     private int _reinstalls;
@@ -50,9 +51,12 @@ internal sealed class ReplicaTrust(
 
     /// <summary>
     /// The standing as the leader is told. A quarantine that isn't durable yet is reported as doubt, because a restart could undo it.
+    /// A replica that was proving its state still reports that, because the hashes of one in doubt count.
     /// </summary>
     public ReplicaStanding ReportedStanding =>
-        Standing == ReplicaStanding.Quarantined && !_isQuarantineKept ? ReplicaStanding.Doubted : Standing;
+        Standing != ReplicaStanding.Quarantined || _isQuarantineKept ? Standing
+        : _wasProving ? ReplicaStanding.Proving
+        : ReplicaStanding.Doubted;
 
     /// <summary>What the standing refers to; see <see cref="ReplicaReport.Since"/>. 0 if it refers to nothing.</summary>
     public ulong Since => Standing switch
@@ -131,7 +135,8 @@ internal sealed class ReplicaTrust(
     /// <summary>The state was found wrong, or no majority agrees on a hash.</summary>
     public void Quarantine(ulong index, string sentence)
     {
-        if (Standing == ReplicaStanding.Proving)
+        _wasProving = Standing == ReplicaStanding.Proving;
+        if (_wasProving)
             ReinstallAfterMs = core.Clock.MonotonicMs + ReinstallPauseMs(node.Options.Raft, _reinstalls);
         _quarantine = new QuarantineRecord(group.Id, index, sentence);
         _isQuarantineKept = _isReleasing = false;

@@ -1,0 +1,47 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>A leader's entries that make every replica hash its whole state at the same index.</summary>
+/// <param name="core">The leader's core.</param>
+/// <param name="own">The leader's hashes.</param>
+/// <param name="reports">The members' reports.</param>
+/// <param name="firstPauseMs">How long the voters get to report, before the first repetition.</param>
+internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReports reports, long firstPauseMs)
+{
+    private long _orderedAtMs;
+    private int _repetitions;
+
+    public void Order()
+    {
+        _repetitions = 0;
+        Propose();
+    }
+
+    public void OnLeaderChanged() => _repetitions = 0;
+
+    /// <summary>
+    /// Orders another hash if a voter that is up hasn't reported the last one: it may have begun behind that index. The pauses double,
+    /// because it may only be slow, and has to hash for every order.
+    /// </summary>
+    public void RepeatIfMissed(Configuration members, long nowMs)
+    {
+        if (nowMs - _orderedAtMs <= firstPauseMs << Math.Min(_repetitions, 10) || !IsMissed(members, nowMs))
+            return;
+        _repetitions++;
+        Propose();
+    }
+
+    private bool IsMissed(Configuration members, long nowMs) => own.State.Index == 0 || members.Voters.Union(members.OutgoingVoters).Any(
+        voter => voter != core.Status.Leader
+            && reports.IsTrusted(voter)
+            && reports.IsAround(voter, nowMs)
+            && reports.Of(voter).State.Index < own.State.Index);
+
+    private void Propose()
+    {
+        _orderedAtMs = core.Clock.MonotonicMs;
+        core.Propose([new ProposalData(EntryKind.Tick, Payload.Of(TickPayload.HashState))]);
+    }
+}
