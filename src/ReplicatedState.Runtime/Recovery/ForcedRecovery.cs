@@ -56,11 +56,13 @@ public sealed class ForcedRecovery : IDisposable
         if (_identity.ClusterGuid is null)
             throw new StorageFailedException(
                 $"The node '{_identity.Name}' in {directory.Path} belongs to no cluster: there is nothing to recover.");
-        RefuseDistrusted(directory);
+        var distrust = new DistrustFiles(directory.Disk, directory.DistrustPath);
+        RefuseIfDistrusted(distrust.LostEntries);
         _markerFile = new RecoveryMarkerFile(directory);
         _begun = _markerFile.Read();
         ulong last = _begun is null ? store.Load(GroupId.System).LastIndex : _begun.Starts[GroupId.System].Index - 1;
         _cluster = ClusterRecords.At(store, _snapshots, last);
+        RefuseIfDistrusted(distrust.ReadAll().FirstOrDefault(record => !_cluster.IsRetired(record.Group))?.Sentence);
         if (!_cluster.Members.TryGetValue(_identity.RaftId, out Member? survivor))
         {
             throw new StorageFailedException(
@@ -159,13 +161,11 @@ public sealed class ForcedRecovery : IDisposable
     /// Refuses a directory that has lost entries or has a quarantined replica. Its node couldn't serve calls, and no other member would be
     /// left to repair it.
     /// </summary>
-    private static void RefuseDistrusted(DataDirectory directory)
+    private void RefuseIfDistrusted(string? reason)
     {
-        var distrust = new DistrustFiles(directory.Disk, directory.DistrustPath);
-        string? reason = distrust.LostEntries ?? (distrust.ReadAll() is [var first, ..] ? first.Sentence : null);
         if (reason is not null)
             throw new StorageFailedException(
-                $"The data directory {directory.Path} isn't trusted, so another node's has to be recovered: {reason}");
+                $"The data directory {_directory.Path} isn't trusted, so another node's has to be recovered: {reason}");
     }
 
     private RecoveryMarker Begin()

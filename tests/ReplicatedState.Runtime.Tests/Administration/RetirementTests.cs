@@ -1,7 +1,10 @@
 using MessagePack;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -38,6 +41,26 @@ public sealed class RetirementTests
     }
 
     /// <summary>At a restart, one shard may still open the group while another applies its retirement.</summary>
+    [Fact]
+    public void The_quarantine_of_a_retired_machine_does_not_prevent_a_forced_recovery()
+    {
+        TestCluster cluster = WithAddedMachine();
+        Do(cluster, AdministrationAction.ActivateBehaviorLevel, AdministrationStatus.Done, version: BehaviorLevels.Newest);
+        Deploy(cluster, First);
+        TestNode node = cluster.Nodes[0];
+        (GroupId retired, GroupId running) = (node.Group(Added)!.Group, node.Group()!.Group);
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+        cluster.RunFor(1_000);
+        node.Kill();
+        var distrust = new DistrustFiles(node.Disk, "/data/distrust");
+
+        distrust.Keep(new QuarantineRecord(retired, 1, "It diverged."));
+        ForcedRecovery.Open(node.Disk, "/data", _ => node.Store).Dispose();
+
+        distrust.Keep(new QuarantineRecord(running, 1, "It diverged."));
+        Assert.Throws<StorageFailedException>(() => ForcedRecovery.Open(node.Disk, "/data", _ => node.Store));
+    }
+
     [Fact]
     public void A_group_that_opens_after_its_retirement_does_not_run()
     {
