@@ -24,22 +24,30 @@ namespace ReplicatedState.Runtime.Recovery;
 /// </remarks>
 internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirectory, ILogStore> openLogStore)
 {
+    /// <summary>More is a mistake, such as a date, and would use up the epochs.</summary>
+    private const uint EpochStepMax = 1000;
+
     /// <summary>Restores a backup; durable when it returns.</summary>
     /// <param name="backup">The backup. If it is encrypted, the directory is encrypted with the same key.</param>
     /// <param name="path">The data directory.</param>
     /// <param name="name">The node's name.</param>
     /// <param name="kept">What is kept of each machine (<see cref="RestorePoint.Cut"/>); null for everything.</param>
-    /// <exception cref="InvalidConfigurationException">The name can't be a node's.</exception>
+    /// <param name="epoch">The new epoch, above all that the cluster has had; null for the one after the backup's.</param>
+    /// <exception cref="InvalidConfigurationException">The name can't be a node's, or the epoch isn't above the backup's.</exception>
     /// <exception cref="StorageFailedException">The directory isn't empty or is in use, or the disk failed.</exception>
-    public NodeIdentity Run(BackupFile backup, string path, string name, IReadOnlyList<SavedRange>? kept = null)
+    public NodeIdentity Run(BackupFile backup, string path, string name, IReadOnlyList<SavedRange>? kept = null, uint? epoch = null)
     {
         NodeOptions.Require(NodeOptions.IsName(name), $"the name '{name}' must be 1 to 64 letters, digits, dots, dashes or underscores");
+        uint saved = backup.Cluster.Epoch;
+        NodeOptions.Require(
+            epoch is null || (epoch > saved && epoch - saved <= EpochStepMax),
+            $"the backup is of epoch {saved}, so the new epoch must be from {saved + 1} to {saved + EpochStepMax}");
         // Checked before the lock too, so that a mistyped path gets no lock file.
         if (disk.DirectoryExists(path) && !disk.FileExists(Path.Combine(path, "LOCK")))
             RequireEmpty(path);
         using DataDirectory directory = DataDirectory.Open(disk, path);
         RequireEmpty(directory.Path);
-        var identity = new NodeIdentity(entropy.DrawGuid(), backup.Cluster.Epoch + 1, new RaftId(entropy.DrawUInt64()), name);
+        var identity = new NodeIdentity(entropy.DrawGuid(), epoch ?? saved + 1, new RaftId(entropy.DrawUInt64()), name);
         try
         {
             WriteGroups(backup, directory, identity, (kept ?? backup.Summary.Groups).ToDictionary(g => g.Name, g => g.LastIndex));
@@ -72,6 +80,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
         var protection = DataProtection.Create(directory, identity.RaftId, backup.Key, entropy);
         var snapshots = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
         using ILogStore store = protection.Over(plain);
+        ulong termGap = (identity.Epoch - backup.Cluster.Epoch) * ForcedRecovery.TermGap; // each skipped epoch has had one
         foreach (SavedGroup group in backup.Groups)
         {
             SnapshotHeader saved = group.Snapshot.Header;
@@ -92,7 +101,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
 
             writer.Complete();
             ulong last = ends.GetValueOrDefault(group.Name, meta.Index);
-            ulong term = Math.Max(meta.Term, group.Entries.LastOrDefault().Term) + ForcedRecovery.TermGap;
+            ulong term = Math.Max(meta.Term, group.Entries.LastOrDefault().Term) + termGap;
             IEnumerable<Entry> entries = group.Entries.TakeWhile(entry => entry.Index <= last).Select(entry => WithMembers(entry, alone));
             store.Rewrite(saved.Group, new HardState(term, RaftId.None, last), meta, entries);
         }

@@ -16,12 +16,15 @@ internal static class RestoreBackup
     private static readonly Option<string> Store = LogStores.CreateOption();
     private static readonly Option<ulong?> ToIndex = NumberOption.Create("--to-index", 1UL, "The last entry to keep. Default: all.");
     private static readonly Option<string> Group = new("--group", "-g") { Description = "The machine of --to-index, among several." };
+    private static readonly Option<uint?> Epoch =
+        NumberOption.Create("--epoch", 1U, "The new epoch, above all that the cluster has had. Default: the backup's plus one.");
+
     private static readonly Option<string> ToTime = new("--to-time")
     { Description = "The last moment to keep, with its time zone: 2026-03-01T14:30:00Z.", HelpName = "time" };
 
     public static Command Create() =>
         new Command("restore", "Makes a data directory the only member of a new cluster, from a backup.")
-        { OpenedBackup.Argument, Data, Node, ToTime, ToIndex, Group, Store }.Runs(Restore);
+        { OpenedBackup.Argument, Data, Node, ToTime, ToIndex, Group, Epoch, Store }.Runs(Restore);
 
     private static int Restore(Invocation call)
     {
@@ -33,7 +36,7 @@ internal static class RestoreBackup
         NodeIdentity node;
         IReadOnlyList<SavedRange> kept;
         using (BackupReport.ProgressOf("Restoring", stream, stream.Length))
-            node = restore.Run(backup, data, call.Get(Node) ?? backup.Header.Node, kept = point.Cut(backup));
+            node = restore.Run(backup, data, call.Get(Node) ?? backup.Header.Node, kept = point.Cut(backup), call.Get(Epoch));
         var json = new JsonObject { ["node_id"] = node.Name, ["cluster"] = node.ClusterGuid, ["epoch"] = node.Epoch, ["data"] = data };
         json["groups"] = new JsonArray([.. kept.Select(static group =>
             new JsonObject { ["name"] = group.Name, ["index"] = group.LastIndex, ["log_time"] = BackupSummary.TimeOf(group.LastMs) })]);
@@ -46,6 +49,7 @@ internal static class RestoreBackup
                 if (backup.Key is { } key)
                     to.WriteLine($"The directory is encrypted with the key {key}.");
                 to.WriteLine($"'{node.Name}' is the only member of the new cluster {node.ClusterGuid}.");
+                to.WriteLine($"Its epoch is {node.Epoch}.");
                 to.WriteLine("Start it; then start the other nodes with empty data directories, and add them with 'rsctl member add'.");
             });
         return ExitCode.Done;

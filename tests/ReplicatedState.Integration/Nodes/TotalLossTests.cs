@@ -34,7 +34,9 @@ public sealed class TotalLossTests(RsctlCluster cluster) : IClassFixture<RsctlCl
             Directory.Delete(cluster.PathOf(name), recursive: true);
 
         Assert.Contains("equal", await WithKeyAsync("backup", "drill", Backups, "--assembly", Build.KeyValuePath));
-        await WithKeyAsync("backup", "restore", Backups, "--data", cluster.PathOf("n1"), "--node", "n1", "--to-index", $"{chosen}");
+        await WithKeyAsync(
+            "backup", "restore", Backups, "--data", cluster.PathOf("n1"), "--node", "n1", "--to-index", $"{chosen}", "--epoch", "7");
+        Assert.Matches("(?i)\"epoch\": ?7\\b", await File.ReadAllTextAsync(Path.Combine(cluster.PathOf("n1"), "node.json")));
         Assert.Empty(FilesWithSecrets(""));
         await RebuildAsync();
 

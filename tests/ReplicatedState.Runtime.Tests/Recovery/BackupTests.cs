@@ -14,6 +14,32 @@ public sealed class BackupTests
     private readonly TestCluster _cluster = TestCluster.Formed(3);
 
     [Fact]
+    public async Task A_second_restore_with_a_higher_epoch_repeats_no_term_of_the_first()
+    {
+        Add(5);
+        BackupFile backup = Read(await SaveAsync(_cluster.Leader));
+        _cluster.Nodes.ForEach(static node => node.Kill());
+        TestNode first = _cluster.Nodes[0];
+
+        ulong earlier = TermAfterRestore(epoch: null);
+        Assert.True(TermAfterRestore(epoch: 2) >= earlier + ForcedRecovery.TermGap);
+        Assert.Throws<InvalidConfigurationException>(() => TermAfterRestore(epoch: 0));
+        Assert.Throws<InvalidConfigurationException>(() => TermAfterRestore(epoch: 20261229));
+
+        ulong TermAfterRestore(uint? epoch)
+        {
+            first.Wipe();
+            new BackupRestore(first.Disk, new SeededRandom(7), _ => first.Store).Run(backup, "/data", first.Name, epoch: epoch);
+            first.Start();
+            _cluster.RunUntil(() => _cluster.IsSettled);
+            Assert.Equal((6, epoch ?? 1), (Add(1), first.Running!.Status.Identity!.Epoch));
+            ulong term = first.Group()!.Term;
+            first.Kill();
+            return term;
+        }
+    }
+
+    [Fact]
     public async Task A_cluster_is_restored_under_its_old_names_with_higher_terms_and_without_its_old_members()
     {
         Add(5);
