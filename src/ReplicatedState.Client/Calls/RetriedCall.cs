@@ -15,9 +15,6 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private RetrySchedule _schedule = new(environment.Options.Resilience);
-    private (string Node, string? Reason) _lastFailure;
-    private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
-    private ConsensusException? _lastRefusal;
     private int _refusers;
     private int _overloaded;
     private bool _lacksLeader;
@@ -71,6 +68,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
     protected virtual CancelledCalls? Cancelled => null;
 
+    private FailedAttempts Failures => field ??= new FailedAttempts();
+
     /// <summary>Restarts the measurement of the call's duration.</summary>
     protected void Restart() => StartedAt = Environment.Options.TimeProvider.GetTimestamp();
 
@@ -117,9 +116,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
-    public ConsensusException Expire() => End(WithCause(_lastRefusal) ?? new ClusterUnreachableException(_lastFailure.Reason is null
-        ? $"No node answered within {Lifetime}."
-        : $"No node answered. The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"));
+    public ConsensusException Expire() => End(Failures.ToException(Lifetime));
 
     /// <summary>
     /// Converts the error that ends the call to the one that the caller gets. If an earlier attempt may have been executed, a later refusal
@@ -177,10 +174,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         if (reply.Delivery != Delivery.Answered)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
-            _lastFailure = (endpoint.Address, reply.Message);
-            if (_lastRefusal is NotLeaderException redirect
-                && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
-                _unreachedLeader = (redirect.LeaderAddress, reply.Message, reply.Delivery == Delivery.Lost);
+            Failures.NoteUnanswered(reply, endpoint);
             Preferred.Leave(endpoint);
             return RetryUnreached(nodes);
         }
@@ -191,9 +185,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
             return reply.Status == ReplyStatus.Ok ? AttemptOutcome.Succeeded(reply) : AttemptOutcome.Failed(Refusal.ToException(reply));
         }
 
-        _lastRefusal = reply.Status == ReplyStatus.OutcomeUnknown ? _lastRefusal : Refusal.ToException(reply);
+        Failures.NoteAnswered(reply, endpoint);
         if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
-            return AttemptOutcome.Failed(End(_lastRefusal!));
+            return AttemptOutcome.Failed(End(Failures.LastRefusal!));
         if (Lifetime - Remaining >= Patience)
             LosePatience();
         switch (reply.Status)
@@ -211,7 +205,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
             case ReplyStatus.MachineHalted
                 when IsLocal && Environment.Options.OwnNode is not null && endpoint == Environment.Directory.First:
-                return AttemptOutcome.Failed(End(_lastRefusal!));
+                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
 
             case ReplyStatus.MachineHalted:
             case ReplyStatus.Unauthenticated:
@@ -220,12 +214,12 @@ internal abstract class RetriedCall(CallEnvironment environment)
                     LearnOwnMembers();
                 nodes = Environment.Directory.Count;
                 Preferred.Leave(endpoint);
-                return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(_lastRefusal!));
+                return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(Failures.LastRefusal!));
 
             case ReplyStatus.AccessDenied:
                 // The address may have been given to a node of another cluster, which would deny every later call too.
                 Preferred.Leave(endpoint);
-                return AttemptOutcome.Failed(End(_lastRefusal!));
+                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
 
             case ReplyStatus.NoLeader:
             case ReplyStatus.StaleRead:
@@ -245,7 +239,6 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
             case ReplyStatus.OutcomeUnknown:
                 MayHaveExecuted = true;
-                _lastFailure = (endpoint.Address, reply.Message);
                 return RetryLater();
 
             case ReplyStatus.SessionExpired:
@@ -254,21 +247,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
                 return EvaluateSession(reply);
 
             default:
-                return AttemptOutcome.Failed(End(_lastRefusal!));
+                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
         }
-    }
-
-    /// <summary>A follower's redirect doesn't say why the call failed at the address that it names.</summary>
-    private ConsensusException? WithCause(ConsensusException? refusal)
-    {
-        if (refusal is not NotLeaderException { LeaderAddress: { } address } redirect || address != _unreachedLeader.Address)
-            return refusal;
-        string? reason = _unreachedLeader.Reason?.TrimEnd('.');
-        string cause = _unreachedLeader.WasSent
-            ? $"The call was sent to {address}, and got no answer: {reason}."
-            : $"This client can't reach it at {address}: {reason}. "
-                + "If clients need other addresses than the nodes, set advertise_client on the nodes.";
-        return new NotLeaderException($"{redirect.Message} {cause}", redirect.LeaderName, address);
     }
 
     protected virtual void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)

@@ -1,0 +1,48 @@
+namespace ReplicatedState.Client.Calls;
+
+/// <summary>What a call remembers of its failed attempts, to say why it ended.</summary>
+internal sealed class FailedAttempts
+{
+    private (string Node, string? Reason) _lastFailure;
+    private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
+
+    /// <summary>The last reply that said that its attempt wasn't executed; null if there was none.</summary>
+    public ConsensusException? LastRefusal { get; private set; }
+
+    public void NoteUnanswered(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        _lastFailure = (endpoint.Address, reply.Message);
+        if (LastRefusal is NotLeaderException redirect
+            && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
+            _unreachedLeader = (redirect.LeaderAddress, reply.Message, reply.Delivery == Delivery.Lost);
+    }
+
+    public void NoteAnswered(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        if (reply.Status == ReplyStatus.OutcomeUnknown)
+            _lastFailure = (endpoint.Address, reply.Message);
+        else
+            LastRefusal = Refusal.ToException(reply);
+    }
+
+    /// <summary>The error of a call that has used up its lifetime or its retries.</summary>
+    public ConsensusException ToException(TimeSpan lifetime) => LastRefusal switch
+    {
+        NotLeaderException { LeaderAddress: { } address } redirect when address == _unreachedLeader.Address => WithCause(redirect, address),
+        { } refusal => refusal,
+        null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),
+        null => new ClusterUnreachableException(
+            $"No node answered. The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
+    };
+
+    /// <summary>A follower's redirect doesn't say why the call failed at the address that it names.</summary>
+    private NotLeaderException WithCause(NotLeaderException redirect, string address)
+    {
+        string? reason = _unreachedLeader.Reason?.TrimEnd('.');
+        string cause = _unreachedLeader.WasSent
+            ? $"The call was sent to {address}, and got no answer: {reason}."
+            : $"This client can't reach it at {address}: {reason}. "
+                + "If clients need other addresses than the nodes, set advertise_client on the nodes.";
+        return new NotLeaderException($"{redirect.Message} {cause}", redirect.LeaderName, address);
+    }
+}
