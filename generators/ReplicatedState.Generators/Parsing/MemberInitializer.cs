@@ -33,17 +33,15 @@ internal static class MemberInitializer
     public static bool IsFollowedByCode(IMethodSymbol constructor) => Bodies(constructor).Any();
 
     /// <summary>Whether the body of a constructor sets a member.</summary>
-    public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) => AssignmentsOf(member, constructor).Any();
-
-    /// <summary>The assignments of a member in the bodies of a constructor and of those of the base classes.</summary>
-    public static IEnumerable<AssignmentExpressionSyntax> AssignmentsOf(ISymbol member, IMethodSymbol constructor) =>
-        Bodies(constructor).SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>()).Where(assignment =>
+    public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) =>
+        Bodies(constructor).SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>()).Any(assignment =>
             (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
                 ? access.Name
                 : assignment.Left) is IdentifierNameSyntax name
             && name.Identifier.ValueText == member.Name);
 
-    private static IEnumerable<ConstructorDeclarationSyntax> Bodies(IMethodSymbol constructor)
+    /// <summary>A constructor and those of the base classes, if they have code.</summary>
+    public static IEnumerable<ConstructorDeclarationSyntax> Bodies(IMethodSymbol constructor)
     {
         var constructors = new List<IMethodSymbol> { constructor };
         for (INamedTypeSymbol? parent = constructor.ContainingType.BaseType; parent is not null; parent = parent.BaseType)

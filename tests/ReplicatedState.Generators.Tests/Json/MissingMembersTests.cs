@@ -106,6 +106,21 @@ public sealed class MissingMembersTests
         "record R(int A) { public S? B { get; set; } = new S(); } public class S { public int[] C { get; set; } = Array.Empty<int>(); }",
         """{"a": 1}""",
         "91 01")]
+    [InlineData("record R(int A) { public bool B { get; set; } = int.TryParse(\"1\", out _); }", """{"a": 1}""", "91 01")]
+    [InlineData(
+        "class R { public R() { A = Guid.NewGuid().ToString(); string b = \"b\"; B = b; } public required string A { get; set; } "
+        + "public string B; }",
+        """{"a": "a"}""",
+        "91 A161")]
+    [InlineData(
+        "class R { public R(int a) { Check(a); A = a; } public int A { get; } public int B { get; set; } = 2 + 3; "
+        + "static void Check(int a) => ArgumentOutOfRangeException.ThrowIfNegative(Convert.ToInt64(a)); }",
+        """{"a": 1}""",
+        "91 01")]
+    [InlineData(
+        "record R(int A) { public DateTimeOffset B { get; set; } = DateTimeOffset.Parse(\"2030-01-01T00:00:00Z\"); }",
+        """{"a": 1}""",
+        "91 01")]
     public void A_missing_member_gets_its_default(string type, string json, string expected) =>
         Assert.Equal(
             expected.Replace(" ", "", StringComparison.Ordinal),
@@ -145,6 +160,20 @@ public sealed class MissingMembersTests
         "lacks 'b', text")]
     public void A_missing_member_without_a_default_is_refused(string type, string json, string why) =>
         Assert.Equal($"The payload doesn't fit the command 'Put': $.value {why}.", CallOf(type).Refusal($$"""{"value": {{json}}}"""));
+
+    [Theory]
+    [InlineData("= $\"{new S()}\"; } public record S : T; public record T { public Guid Id { get; } = Guid.NewGuid(); }")]
+    [InlineData("= string.Empty; public R() { Guid id = Guid.NewGuid(); B = $\"{id}\"; } }")]
+    [InlineData("= string.Empty; public R() { if (DateTime.UtcNow.Hour > 3) B = \"late\"; } }")]
+    [InlineData("= string.Empty; public R() => Begin(); void Begin() => B = $\"{Guid.NewGuid()}\"; }")]
+    [InlineData("= S.Region; } static class S { public static string Region { get; set; } = \"eu\"; }")]
+    [InlineData("= S.Host; } static class S { public static readonly string Host; static S() => Host = Environment.MachineName; }")]
+    [InlineData("= $\"{DateTimeOffset.Parse(\"2030-01-01\")}\"; }")]
+    public void A_missing_member_that_could_differ_between_replicas_is_refused(string rest)
+    {
+        JsonCall call = CallOf($"class R {{ public required int A {{ get; set; }} public string B {{ get; set; }} {rest}");
+        Assert.EndsWith("lacks 'b', text.", call.Refusal("""{"value": {"a": 1}}"""), StringComparison.Ordinal);
+    }
 
     [Fact]
     public void An_argument_of_a_later_version_is_sent_only_if_it_or_a_later_one_is_given()
