@@ -45,10 +45,9 @@ internal static class Callbacks
 
     private static bool IsPartOfProgram(ISymbol holder) => holder switch
     {
-        IFieldSymbol { IsReadOnly: true } field =>
-            field.DeclaringSyntaxReferences
-                .Any(static reference => reference.GetSyntax() is VariableDeclaratorSyntax { Initializer: not null })
-            && (IsDelegate(field.Type) || field.IsStatic),
+        IFieldSymbol { IsReadOnly: true } field => field.DeclaringSyntaxReferences.Any(reference =>
+            reference.GetSyntax() is VariableDeclaratorSyntax { Initializer: { } initializer }
+            && (IsDelegate(field.Type) || field.IsStatic || initializer.DescendantNodes().OfType<LambdaExpressionSyntax>().Any())),
         IPropertySymbol { SetMethod: null } property => property.DeclaringSyntaxReferences.Any(static reference =>
             reference.GetSyntax() is PropertyDeclarationSyntax { Initializer: not null }
                 or PropertyDeclarationSyntax { ExpressionBody: not null }),

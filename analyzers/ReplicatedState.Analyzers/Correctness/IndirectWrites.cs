@@ -98,6 +98,7 @@ internal sealed class IndirectWrites(SourceValues source)
             IPropertyReferenceOperation { Property.GetMethod: { } getter }
                 when !ObjectRoots.IsOfFramework(getter) && !Accessors.ReturnsItsField(getter) => null, // it may return a copy
             IMemberReferenceOperation member => Next(member.Instance, member is IPropertyReferenceOperation { Property.IsIndexer: true }),
+            IArrayElementReferenceOperation slice when StateWrites.IsSlice(slice) => isElement ? Next(slice.ArrayReference, true) : null,
             IArrayElementReferenceOperation element => Next(element.ArrayReference, true),
             IImplicitIndexerReferenceOperation { Argument.Type.Name: "Index" } element => Next(element.Instance, true),
             IConditionalAccessInstanceOperation instance => Next(MachineMembers.Accessed(instance), isElement),

@@ -7,6 +7,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
+using Microsoft.CodeAnalysis.Text;
 using ReplicatedState.Analyzers.Determinism;
 using ReplicatedState.Generators.Parsing;
 
@@ -60,13 +61,18 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
     /// </summary>
     private static bool Precedes(IOperation write, IOperation thrown)
     {
-        if (write.Syntax.Span.End > thrown.Syntax.SpanStart || IsInCondition(write))
+        if (write.Syntax.Span.End > thrown.Syntax.SpanStart
+            || (IsInCondition(write) && !IsPassedGuard(write, thrown))
+            || IsDecidedByResult(write, thrown)
+            || Ancestors(thrown).Any(outer => outer is ILocalFunctionOperation && !outer.Syntax.Span.Contains(write.Syntax.Span)))
             return false;
         for (IOperation? parent = write.Parent; parent is not null; parent = parent.Parent)
         {
             if (parent is IAnonymousFunctionOperation or ILocalFunctionOperation)
                 return false;
-            if (parent is IBlockOperation or ISwitchCaseOperation)
+            if (LaterBranches(parent).Any(branch => branch.Contains(thrown.Syntax.Span) && !branch.Contains(write.Syntax.Span)))
+                return false;
+            if (parent is IBlockOperation or ISwitchCaseOperation or IReturnOperation)
                 return parent.Syntax.Span.Contains(thrown.Syntax.Span);
         }
 
@@ -108,6 +114,36 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
 
     private static bool IsRejection(ObjectCreationExpressionSyntax thrown) =>
         thrown.Type.ToString().EndsWith("CommandRejectedException", StringComparison.Ordinal);
+
+    private static IEnumerable<TextSpan> LaterBranches(IOperation choice) => choice switch
+    {
+        IConditionalOperation { WhenFalse: { } other } => [other.Syntax.Span],
+        ISwitchExpressionOperation expression => expression.Arms.Skip(1).Select(static arm => arm.Syntax.Span),
+        _ => [],
+    };
+
+    /// <summary>Whether a throw comes after <c>if (!set.Add(x)) …</c>, and so after the change.</summary>
+    private static bool IsPassedGuard(IOperation write, IOperation thrown) =>
+        write.Parent is IUnaryOperation { OperatorKind: UnaryOperatorKind.Not, Parent: IConditionalOperation { WhenFalse: null } guard }
+        && guard.Syntax.Span.End <= thrown.Syntax.SpanStart;
+
+    /// <summary>Whether a variable takes the result of a write that may change nothing, and the throw needs it to be false.</summary>
+    private static bool IsDecidedByResult(IOperation write, IOperation thrown) =>
+        write is IInvocationOperation { TargetMethod.Name: not ("Dequeue" or "Pop") }
+        && write.Parent?.Parent is IVariableDeclaratorOperation { Symbol: { } result }
+        && Ancestors(thrown).Any(outer =>
+            outer is IConditionalOperation
+            {
+                Condition: IUnaryOperation { OperatorKind: UnaryOperatorKind.Not, Operand: ILocalReferenceOperation read },
+            } guard
+            && guard.WhenTrue.Syntax.Span.Contains(thrown.Syntax.Span)
+            && SymbolEqualityComparer.Default.Equals(read.Local, result));
+
+    private static IEnumerable<IOperation> Ancestors(IOperation operation)
+    {
+        for (IOperation? parent = operation.Parent; parent is not null; parent = parent.Parent)
+            yield return parent;
+    }
 
     private static bool IsInCondition(IOperation write)
     {

@@ -15,8 +15,20 @@ internal static class HashedValues
     /// <summary>Checks the result of a command.</summary>
     public static void InspectResult(IOperation returned, Body body, BodyFacts facts)
     {
-        if (body.Owner is IMethodSymbol method && method.HasAttribute(KnownNames.CommandAttribute))
-            Inspect(returned, "reply", body, facts, looksInside: !SourceValues.IsInFunction(returned));
+        if (body.Owner is not IMethodSymbol method || !method.HasAttribute(KnownNames.CommandAttribute))
+            return;
+        // What a lambda returns isn't in a reply that is a number or a text, nor after SelectMany has taken it apart.
+        bool isInFunction = SourceValues.IsInFunction(returned);
+        if (!isInFunction || (method.ReturnType.SpecialType is SpecialType.None or SpecialType.System_Object && !IsFlattened(returned)))
+            Inspect(returned, "reply", body, facts, looksInside: !isInFunction);
+    }
+
+    private static bool IsFlattened(IOperation? returned)
+    {
+        while (returned is not (null or IArgumentOperation))
+            returned = returned.Parent;
+        return returned?.Parent is IInvocationOperation { TargetMethod.Name: "SelectMany", Arguments.Length: > 1 } call
+            && call.Arguments[1] == returned;
     }
 
     /// <summary>Checks the event that a call emits.</summary>

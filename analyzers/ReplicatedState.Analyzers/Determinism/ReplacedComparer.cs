@@ -16,13 +16,25 @@ internal static class ReplacedComparer
     public static void Inspect(IOperation operation, Body body, BodyFacts facts)
     {
         if (operation is not ISimpleAssignmentOperation { Target: IMemberReferenceOperation { Member: { } member } target } assignment
-            || IsConstruction(body.Owner)
             || CollectionComparers.ModelOf(target.Type) is not { } declared || !member.HasAttribute(KnownNames.StateAttribute))
             return;
         foreach (IOperation value in Branches(assignment.Value))
         {
-            if (CollectionComparers.Of(value, body) is not { } given
-                || (HasName(given, value.Type) && !ReturnsToConstructors(member, given, body)))
+            if (CollectionComparers.Of(value, body) is not { } given)
+                continue;
+            if (IsConstruction(body.Owner))
+            {
+                if (given != CollectionComparers.Default && !HasName(given, value.Type) && !StateParser.HasInitializer(member))
+                    facts.Add(
+                        DeterminismRules.LostComparer,
+                        value.Syntax,
+                        member.Name,
+                        $"gets {given} in a constructor, and no snapshot can be written with that; "
+                        + "make the member readonly, or pass the comparer in its declaration");
+                continue;
+            }
+
+            if (HasName(given, value.Type) && !ReturnsToConstructors(member, given, body))
                 continue;
 
             // If a new machine has no collection there, a snapshot restores one with the default comparer.

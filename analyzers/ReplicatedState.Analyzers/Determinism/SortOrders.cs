@@ -80,17 +80,23 @@ internal static class SortOrders
             ("System.Linq.Enumerable", "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy") =>
                 method.TypeArguments.ElementAtOrDefault(1),
             ("System.Linq.Enumerable", "Min" or "Max") => method.ReturnType,
-            ("System.Collections.Generic.List`1", "Sort" or "BinarySearch") => method.ContainingType!.TypeArguments[0],
+            ("System.Collections.Generic.List`1" or "System.Collections.Immutable.ImmutableArray`1"
+                or "System.Collections.Immutable.ImmutableList`1", "Sort" or "BinarySearch") => method.ContainingType!.TypeArguments[0],
+            ("System.Collections.Immutable.ImmutableSortedDictionary" or "System.Collections.Immutable.ImmutableSortedSet", _)
+                when method.Name != "CreateBuilder" && method.Parameters.FirstOrDefault()?.Type.Name != "Builder" =>
+                KeyOf(method.ReturnType),
             ("System.Linq.Enumerable", "Order" or "OrderDescending")
                 or ("System.Array", "Sort" or "BinarySearch")
-                or ("System.Collections.Immutable.ImmutableSortedDictionary", "Create" or "CreateBuilder" or "ToImmutableSortedDictionary")
-                or ("System.Collections.Immutable.ImmutableSortedSet", "Create" or "CreateBuilder" or "ToImmutableSortedSet") =>
+                or ("System.MemoryExtensions", "Sort")
+                or ("System.Collections.Immutable.ImmutableSortedDictionary", "CreateBuilder")
+                or ("System.Collections.Immutable.ImmutableSortedSet", "CreateBuilder") =>
                 method.TypeArguments.FirstOrDefault(),
             _ => null,
         };
 
     private static bool HasComparer(IEnumerable<IArgumentOperation> arguments) => arguments.Any(static argument =>
-        IsComparer(argument.Parameter?.Type) || argument.Parameter?.Type is { TypeKind: TypeKind.Delegate, Name: "Comparison" });
+        IsComparer(argument.Parameter?.Type)
+        || argument.Parameter?.OriginalDefinition.Type is { TypeKind: TypeKind.Delegate, Name: "Comparison" } or { Name: "TComparer" });
 
     private static bool IsComparer(ITypeSymbol? type) => type is { Name: "IComparer" } && ObjectRoots.IsOfFramework(type);
 

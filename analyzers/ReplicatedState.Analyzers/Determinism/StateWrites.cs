@@ -64,11 +64,17 @@ internal static class StateWrites
         && space.StartsWith("System.Collections", StringComparison.Ordinal)
         && space != "System.Collections.Immutable";
 
+    private static bool HasObjects(IOperation array) => array.Type is IArrayTypeSymbol { ElementType.IsReferenceType: true };
+
+    /// <summary>Whether an array is indexed by a range, which copies it.</summary>
+    public static bool IsSlice(IArrayElementReferenceOperation element) => element.Indices[0].Type?.Name == "Range";
+
     /// <summary>
     /// The [State] member that contains the changed object, found through members, elements and variables; null if there is none.
     /// </summary>
     public static ISymbol? MemberOf(IOperation? operation, Body body)
     {
+        bool isInElement = false; // a slice is a copy, but shares its elements
         for (int steps = 0; steps < 32; steps++)
         {
             switch (Body.Unwrap(operation))
@@ -76,9 +82,9 @@ internal static class StateWrites
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(KnownNames.StateAttribute))
                         return member.Member;
-                    operation = member.Instance;
+                    (operation, isInElement) = (member.Instance, true);
                     break;
-                case IArrayElementReferenceOperation element:
+                case IArrayElementReferenceOperation element when !IsSlice(element) || (isInElement && HasObjects(element)):
                     operation = element.ArrayReference;
                     break;
                 case ILocalReferenceOperation { Local: { } local, Type.IsReferenceType: true }:

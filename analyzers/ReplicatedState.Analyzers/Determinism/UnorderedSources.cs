@@ -50,7 +50,7 @@ internal static class UnorderedSources
                 body.Source?.InitialOf(member).Any(static initial => IsHashTable(Body.Unwrap(initial.Value)?.Type)) == true,
             IPropertyReferenceOperation { Property.Name: "UnorderedItems" } => true,
             IInvocationOperation call when IsLinq(call.TargetMethod) && OrderPreserving.Contains(call.TargetMethod.Name) =>
-                Sequences(call).Any(sequence => IsUnordered(sequence, body, depth + 1)),
+                Sequences(call).Concat(Flattened(call)).Any(sequence => IsUnordered(sequence, body, depth + 1)),
             IInvocationOperation call when IsImmutableCopy(call) => IsUnordered(Source(call), body, depth + 1),
             // Recursive helpers would multiply the paths, so a call counts for many steps.
             IInvocationOperation { Type.Name: "IEnumerable" } call => body.Source?.ReturnedBy(call.TargetMethod)
@@ -122,6 +122,14 @@ internal static class UnorderedSources
                 .Where(static argument => argument.Parameter?.Type.Name is "IEnumerable" or "ImmutableArray")
                 .Select(static IOperation? (argument) => argument.Value)
             : [Source(call)];
+
+    /// <summary>The sequences that the selector of SelectMany returns.</summary>
+    private static IEnumerable<IOperation?> Flattened(IInvocationOperation call) =>
+        call is { TargetMethod.Name: "SelectMany", Arguments.Length: > 1 }
+            ? call.Arguments[1].Descendants().OfType<IAnonymousFunctionOperation>().Take(1)
+                .SelectMany(static selector => selector.Body.Operations.OfType<IReturnOperation>())
+                .Select(static returned => returned.ReturnedValue)
+            : [];
 
     /// <summary>Whether a call copies a sequence into an immutable list, which keeps its order.</summary>
     public static bool IsImmutableCopy(IInvocationOperation call) =>

@@ -89,7 +89,7 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 if (isGetter && Reads(accessor, "field"))
                     yield return (accessor, $"The getter of '{type.Name}.{member.Name}' doesn't return its field unchanged, "
                         + "so the value changes at every call and restart");
-                else if (!isGetter && isSent && Reads(accessor, "value"))
+                else if (!isGetter && isSent && Stored(accessor, property).Any(static value => IsComputed(value, "value")))
                     yield return (accessor, $"The setter of '{type.Name}.{member.Name}' changes its value, "
                         + "and does so again whenever a caller sends the object");
             }
@@ -125,6 +125,19 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
         return null;
     }
 
+    /// <summary>A setter's code, without its assignments to members that the property's getter doesn't read.</summary>
+    private static IEnumerable<SyntaxNode?> Stored(AccessorDeclarationSyntax setter, PropertyDeclarationSyntax property)
+    {
+        HashSet<string> own = ["field", "value", .. property.AccessorList!.Accessors
+            .Where(static accessor => accessor.IsKind(SyntaxKind.GetAccessorDeclaration))
+            .SelectMany(static getter => getter.DescendantTokens())
+            .Select(static token => token.ValueText)];
+        return setter.Body is not { } body ? [setter.ExpressionBody] : body.Statements.Where(statement =>
+            statement is not (IfStatementSyntax or ThrowStatementSyntax)
+            && (statement is not ExpressionStatementSyntax { Expression: AssignmentExpressionSyntax assignment }
+                || own.Contains(assignment.Left.GetLastToken().ValueText)));
+    }
+
     private static bool Reads(AccessorDeclarationSyntax accessor, string name) =>
         IsComputed((SyntaxNode?)accessor.Body ?? accessor.ExpressionBody, name);
 
@@ -138,7 +151,7 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Append" or "Prepend" or "Concat" }
             }
             || node.Kind() is SyntaxKind.AddExpression or SyntaxKind.SubtractExpression or SyntaxKind.MultiplyExpression
-                or SyntaxKind.DivideExpression or SyntaxKind.ModuloExpression)
+                or SyntaxKind.DivideExpression)
         && !node.Ancestors()
             .TakeWhile(ancestor => ancestor != code)
             .Any(static ancestor => ancestor is ThrowExpressionSyntax or ThrowStatementSyntax or IfStatementSyntax or ArgumentListSyntax

@@ -20,6 +20,7 @@ public sealed class AwaitCallFix : SyntaxFix
     {
         if (finding.Node.FirstAncestorOrSelf<ExpressionStatementSyntax>() is not { } statement
             || statement.Expression is ConditionalAccessExpressionSyntax
+            || finding.Node.FirstAncestorOrSelf<LambdaExpressionSyntax>()?.SpanStart > statement.SpanStart
             || !IsAsynchronous(finding.Node))
             yield break;
         ExpressionSyntax call = statement.Expression is AssignmentExpressionSyntax discard ? discard.Right : statement.Expression;

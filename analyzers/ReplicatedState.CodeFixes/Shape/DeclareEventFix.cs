@@ -24,6 +24,10 @@ public sealed class DeclareEventFix : SyntaxFix
         if (call.Ancestors().OfType<ClassDeclarationSyntax>().LastOrDefault(IsMachine) is not { } machine)
             yield break;
 
+        // "Fix all" gets here for each call that emits the type.
+        if (machine.AttributeLists.Any(list => list.ToString() == $"[Emits<{type}>]"))
+            yield break;
+
         // The list is parsed, because the formatter puts one that is built from nodes on a line of its own.
         AttributeListSyntax list =
             ((ClassDeclarationSyntax)SyntaxFactory.ParseMemberDeclaration($"[Emits<{type}>] class Machine;")!).AttributeLists[0]

@@ -29,9 +29,10 @@ public sealed class MakeRestorableFix : SyntaxFix
         }
         else if (finding.Node.FirstAncestorOrSelf<PropertyDeclarationSyntax>() is { AccessorList: { } accessors } property)
         {
+            SyntaxToken modifier = SyntaxFactory.Token(SyntaxKind.PrivateKeyword).WithTrailingTrivia(SyntaxFactory.Space);
+            bool isPrivate = finding.Model.GetDeclaredSymbol(property)?.DeclaredAccessibility == Accessibility.Private;
             AccessorDeclarationSyntax setter = SyntaxFactory.AccessorDeclaration(SyntaxKind.SetAccessorDeclaration)
-                .WithModifiers(
-                    SyntaxFactory.TokenList(SyntaxFactory.Token(SyntaxKind.PrivateKeyword).WithTrailingTrivia(SyntaxFactory.Space)))
+                .WithModifiers(isPrivate ? default : SyntaxFactory.TokenList(modifier))
                 .WithSemicolonToken(SyntaxFactory.Token(SyntaxKind.SemicolonToken))
                 .WithTrailingTrivia(SyntaxFactory.Space);
             AccessorDeclarationSyntax? old =

@@ -29,7 +29,8 @@ public sealed class MakeSynchronousFix : SyntaxFix
         if (!isAsync)
         {
             ExpressionSyntax[] returned = [.. Returned(method)];
-            if (returned.Length == 0 || returned.Any(static expression => !IsCompleted(expression)))
+            if (returned.Length == 0
+                || returned.Any(expression => !IsCompleted(expression) || (result == "void" && Value(expression) is not null)))
                 yield break;
             changed = Unwrapped(changed);
         }

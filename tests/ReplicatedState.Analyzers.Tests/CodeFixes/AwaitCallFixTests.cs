@@ -24,6 +24,7 @@ public sealed class AwaitCallFixTests
     [InlineData("public void Do() { shop.SellAsync(1); }")]
     [InlineData("public async Task Do(ShopClient? other) { other?.SellAsync(1); await Task.Yield(); }")]
     [InlineData("public async Task Do(List<long> counts) { counts.ForEach(count => shop.SellAsync(count)); await Task.Yield(); }")]
+    [InlineData("public void Do(List<long> counts) { counts.ForEach(async count => shop.SellAsync(count)); }")]
     public async Task No_fix_is_offered_where_awaiting_is_not_possible(string source) =>
         Assert.Equal(
             Source(source), await Fixing.ApplyAsync(new IgnoredCallAnalyzer(), new AwaitCallFix(), Source(source), withClients: true));

@@ -55,6 +55,8 @@ public sealed class ShapeFixTests
     [InlineData("", "[Command] public Task Do() => Task.CompletedTask;", "[Command] public void Do() { }")]
     [InlineData("", "[Command] public async Task Do() { await Task.Yield(); }", "[Command] public async Task Do() { await Task.Yield(); }")]
     [InlineData("", "[Command] public Task<int> Do() => Task.Run(() => 1);", "[Command] public Task<int> Do() => Task.Run(() => 1);")]
+    [InlineData(
+        "", "[Command] public Task Do() { return Task.FromResult(0); }", "[Command] public Task Do() { return Task.FromResult(0); }")]
     public Task An_async_method_without_await_becomes_synchronous(string title, string before, string after) =>
         FixesAsync(new MachineShapeAnalyzer(), new MakeSynchronousFix(), title, before, after);
 
@@ -89,6 +91,8 @@ public sealed class ShapeFixTests
         "",
         "[Command] public void Do() { } [State] public int A { get; init; }",
         "[Command] public void Do() { } [State] public int A { get; private set; }")]
+    [InlineData(
+        "", "[Command] public void Do() { } [State] int A { get; }", "[Command] public void Do() { } [State] int A { get; set; }")]
     public Task State_becomes_restorable(string title, string before, string after) =>
         FixesAsync(new MachineShapeAnalyzer(), new MakeRestorableFix(), title, before, after);
 
@@ -103,6 +107,15 @@ public sealed class ShapeFixTests
         "[Command] public void Do() { } public sealed class Inner { [Obsolete] public int A; }")]
     public Task An_attribute_without_effect_is_removed(string title, string before, string after) =>
         FixesAsync(new StrayAttributeAnalyzer(), new RemoveAttributeFix(), title, before, after);
+
+    [Fact]
+    public async Task A_declaration_of_two_fields_gets_one_attribute() => Assert.Equal(
+        Source("[Command] public void Do() => _a = _b++; [State] private int _a, _b;"),
+        await Fixing.ApplyToAllAsync(
+            new MachineShapeAnalyzer(),
+            new DeclareMemberFix(),
+            Source("[Command] public void Do() => _a = _b++; private int _a, _b;"),
+            "Include"));
 
     private static async Task FixesAsync(
         DiagnosticAnalyzer analyzer, CodeFixProvider fix, string title, string before, string after, bool withClients = false)

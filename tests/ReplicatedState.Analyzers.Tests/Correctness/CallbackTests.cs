@@ -53,6 +53,9 @@ public sealed class CallbackTests
         + "foreach (long price in _prices) sum += of(price); return sum; }")]
     [InlineData("[Command] public void Do() => _sold++; [Query] public long Get() { _told?.Invoke(_sold); return _sold; }")]
     [InlineData("public Shop() { _told = static price => { }; } [Command] public void Do() => _sold++;")]
+    [InlineData(
+        "[Transient] private readonly Dictionary<string, Func<long, long>> _rules = new() { [\"half\"] = price => price / 2 }; "
+        + "[Command] public long Do(string rule) => _rules[rule](_sold);")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 
     [Fact]

@@ -42,6 +42,7 @@ public sealed class QueryWriteTests
         + "[Command] public void Cancel(string name) => ⟦_items.Remove(name)⟧;")]
     [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); ⟦list!.Clear()⟧; list = [.. list]; }")]
     [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); list = [.. list!]; ⟦list[0].Count⟧++; }")]
+    [InlineData("[State] private Item[] _all = []; [Query] public void Read() { foreach (var item in _all[1..]) ⟦item.Count⟧--; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");
 
@@ -69,6 +70,7 @@ public sealed class QueryWriteTests
         + "public void Read() => new V() .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) "
         + ".Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) "
         + ".Check(true) .Check(true) .Check(true) .Check(true);")]
+    [InlineData("[State] private int[] _all = []; [Query] public void Median() { var last = _all[^9..]; Array.Sort(last); last[0] = 0; }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 
     [Theory]
@@ -81,6 +83,7 @@ public sealed class QueryWriteTests
         "[Query] public void Read(string name) { var item = Find(name); ⟦item.Count⟧++; } Item Find(string name) => "
         + "_items[name][^1];")]
     [InlineData("[State] private int[] _samples = []; [Query] public void Median() => ⟦Array.Sort(_samples)⟧;")]
+    [InlineData("[State] private Item[] _all = []; [Query] public void Read() => ⟦_all[1..][0].Touch()⟧;")]
     public async Task A_change_through_a_method_or_a_search_is_a_warning(string members)
     {
         await Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");

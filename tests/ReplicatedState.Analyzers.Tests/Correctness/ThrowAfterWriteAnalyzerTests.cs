@@ -27,6 +27,12 @@ public sealed class ThrowAfterWriteAnalyzerTests
     [InlineData(
         "[Command] public void Do(string[] all) { foreach (string name in all) { if (!_names.Add(name)) "
         + "⟦throw new CommandRejectedException(\"a\", \"b\");⟧ } }")]
+    [InlineData(
+        "[Command] public void Do(string a) { if (!_balances.Remove(a, out long value)) throw new InvalidOperationException(); "
+        + "if (value > 0) ⟦throw new InvalidOperationException();⟧ }")]
+    [InlineData("[Command] public void Do(long a) { if (a > 0) _count++; if (a > 5) ⟦throw new InvalidOperationException();⟧ }")]
+    [InlineData("[Command] public void Do(long a) { _count++; ⟦Check()⟧; void Check() { if (a < 0) throw new CommandRejectedException(\"a\", \"b\"); } }")]
+    [InlineData("[Command] public void Do(string a) { bool added = _names.Add(a); if (added) ⟦throw new InvalidOperationException();⟧ }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new ThrowAfterWriteAnalyzer(), "RSM2002", Head + members + "}");
 
@@ -49,5 +55,12 @@ public sealed class ThrowAfterWriteAnalyzerTests
     [InlineData(
         "[Command] public void Do(string[] all) { foreach (string name in all) { "
         + "if (name.Length > 9) throw new CommandRejectedException(\"a\", \"b\"); if (name.Length > 3) { _names.Add(name); return; } } }")]
+    [InlineData("[Command] public void Do(long a) { if (a > 0) _count++; else throw new InvalidOperationException(); }")]
+    [InlineData("[Command] public long Do(long a) => _count < a ? _count++ : throw new InvalidOperationException();")]
+    [InlineData("[Command] public long Do(long a) => a switch { 1 => _count++, _ => throw new InvalidOperationException() };")]
+    [InlineData("[Command] public long Do(long a) { if (a > 5) return _count++; throw new InvalidOperationException(); }")]
+    [InlineData("[Command] public void Do(string a) { if (_names.Add(a)) return; throw new InvalidOperationException(); }")]
+    [InlineData("[Command] public void Do(string a) { bool had = _names.Remove(a); if (!had) throw new InvalidOperationException(); }")]
+    [InlineData("[Command] public void Do(long a) { Check(); _count++; void Check() { if (a < 0) throw new ArgumentException(); } }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new ThrowAfterWriteAnalyzer(), Head + members + "}");
 }

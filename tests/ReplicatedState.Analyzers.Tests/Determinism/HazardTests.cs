@@ -166,6 +166,25 @@ public sealed class HazardTests
         "RSM1006",
         "static class Ids { static readonly List<int> Seen = []; public static readonly Action Next; static Ids() { Next = () => "
         + "⟦Seen⟧.Add(1); } } [Command] public void Do() => _ = Ids.Next;")]
+    [InlineData(
+        "RSM1008",
+        "[State] private readonly List<(int Id, HashSet<string> Roles)> _users = []; "
+        + "[Command] public List<string> Do() => ⟦_users.SelectMany(u => u.Roles).ToList()⟧;")]
+    [InlineData(
+        "RSM1008",
+        "[State] private readonly List<(int Id, HashSet<string> Roles)> _users = []; "
+        + "[Command] public List<HashSet<string>> Do() => _users.Select(u => ⟦u.Roles⟧).ToList();")]
+    [InlineData(
+        "RSM1009",
+        "[Command] public void Do(int[] ids) => _ = System.Collections.Immutable.ImmutableSortedDictionary"
+        + ".⟦ToImmutableSortedDictionary⟧(ids, id => _list[id], id => id);")]
+    [InlineData("RSM1009", "[Command] public void Do() => _ = System.Collections.Immutable.ImmutableSortedSet.⟦CreateRange⟧(_list);")]
+    [InlineData("RSM1009", "[Command] public void Do(System.Collections.Immutable.ImmutableArray<string> all) => _ = all.⟦Sort⟧();")]
+    [InlineData("RSM1009", "[Command] public void Do(string[] all) => all.AsSpan().⟦Sort⟧();")]
+    [InlineData(
+        "RSM1008",
+        "[State] private readonly List<(int Id, HashSet<string> Roles)> _users = []; "
+        + "[Command] public HashSet<string> Do() => _users.Select(u => ⟦u.Roles⟧).First();")]
     public Task Offending_code_is_reported(string id, string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), id, Head + members + "}");
 
@@ -265,5 +284,15 @@ public sealed class HazardTests
         "public sealed record P(int N) : IComparable<P>, IComparable { public int CompareTo(P? o) => N - o!.N; public int "
         + "CompareTo(object? o) => o!.GetType().Name.Length; } [State] private readonly SortedSet<P> _ps = []; [Command] public void "
         + "Do() { }")]
+    [InlineData(
+        "[State] private readonly List<(int Id, HashSet<string> Roles)> _users = []; "
+        + "[Command] public bool Do(string role) => _users.SelectMany(u => u.Roles).Any(r => r == role);")]
+    [InlineData(
+        "[Command] public void Do() => _ = System.Collections.Immutable.ImmutableSortedDictionary"
+        + ".ToImmutableSortedDictionary(_list, name => name.Length, name => name);")]
+    [InlineData("[Command] public void Do(string[] all) => all.AsSpan().Sort(StringComparer.Ordinal);")]
+    [InlineData(
+        "[State] private readonly List<(int Id, HashSet<string> Roles)> _users = []; "
+        + "[Command] public string[] Do() => [.. _users.SelectMany(u => u.Roles).Order(StringComparer.Ordinal)];")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 }

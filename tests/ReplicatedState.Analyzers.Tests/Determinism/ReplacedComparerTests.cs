@@ -20,7 +20,7 @@ public sealed class ReplacedComparerTests
             [State] private FrozenDictionary<int, int> _frozen = FrozenDictionary<int, int>.Empty;
             [State] private ImmutableSortedSet<int> _tree = ImmutableSortedSet.Create<int>(new Modulo(10));
             [State] private Dictionary<int, int>? _late;
-            [State] private HashSet<int> _built;
+            [State] private readonly HashSet<int> _built;
             [State] private Dictionary<string, int> _text = new(StringComparer.OrdinalIgnoreCase);
             [State] private SortedSet<string> _sortedText = new(StringComparer.Ordinal);
             [State] private FrozenDictionary<string, int> _prices = FrozenDictionary<string, int>.Empty;
@@ -41,7 +41,7 @@ public sealed class ReplacedComparerTests
     [InlineData("[Command] public void Do() => _set = ⟦[.. _set]⟧;")]
     [InlineData("[Command] public void Do(List<int> all) { var set = new HashSet<int>(all); _set = ⟦set⟧; }")]
     [InlineData("[Command] public void Do(bool all) => _set = all ? ⟦[.. _plain.Keys]⟧ : new(new Modulo(10));")]
-    [InlineData("[Command] public void Do() => _built = ⟦_built.ToHashSet()⟧;")]
+    [InlineData("[Command] public void Do() => _set = ⟦_plain.Keys.ToHashSet()⟧;")]
     [InlineData("[Command] public void Do() => _tags = ⟦_tags.ToHashSet()⟧;")]
     [InlineData("[Command] public void Do() => _sorted = ⟦new(_sorted, new Modulo(7))⟧;")]
     [InlineData("[Command] public void Do(Dictionary<int, int> prices) => _frozen = ⟦prices.ToFrozenDictionary(new Modulo(10))⟧;")]
@@ -72,7 +72,7 @@ public sealed class ReplacedComparerTests
     [InlineData("[Command] public void Do(int one) => _tree = _tree.Add(one).Remove(0);")]
     [InlineData("[Command] public void Do(int one) { var builder = _tree.ToBuilder(); builder.Add(one); _tree = builder.ToImmutable(); }")]
     [InlineData("[Command] public void Do() => _late = [];")]
-    [InlineData("[Command] public void Do() => _built = new(new Modulo(10));")]
+    [InlineData("[Command] public void Do() => _set = new(_built.Comparer);")]
     [InlineData("[Command] public void Do() => _stock = Fresh(); private static Dictionary<int, int> Fresh() => new(new Modulo(10));")]
     [InlineData(
         "[Command] public void Do() => _stock = Same(_stock); "
@@ -102,6 +102,13 @@ public sealed class ReplacedComparerTests
         "'_set' gets the default comparer here instead of new Modulo(10), and a snapshot can't restore that; "
         + "pass the comparer of the declaration, or clear and refill the collection (Stock.Do)",
         Source("[Command] public void Do() => _set = ⟦[.. _set]⟧;"));
+
+    [Fact]
+    public Task A_constructor_must_not_give_a_writable_member_a_comparer_of_its_own() => Diagnosis.FindsAsync(
+        new DeterminismAnalyzer(),
+        "RSM1019",
+        Source("[State] private HashSet<int> _own; [Command] public void Do() { }")
+            .Replace("public Stock() {", "public Stock() { _own = ⟦new(new Modulo(10))⟧;", StringComparison.Ordinal));
 
     private static string Source(string members) => Head + members + "}";
 }

@@ -44,6 +44,15 @@ public sealed class EmittedEventAnalyzerTests
         Assert.Equal("using ReplicatedState;\n" + Machine("[Emits<Sold>]", "context.Emit(new Sold(\"a\"));"), fixedSource);
     }
 
+    [Fact]
+    public async Task An_event_that_is_emitted_twice_is_declared_once()
+    {
+        const string Body = "context.Emit(new Sold(\"a\")); context.Emit(new Sold(\"b\"));";
+        string fixedSource = await Fixing.ApplyToAllAsync(
+            new EmittedEventAnalyzer(), new DeclareEventFix(), "using ReplicatedState;\n" + Machine("", Body), "Declare");
+        Assert.Equal("using ReplicatedState;\n" + Machine("[Emits<Sold>]", Body), fixedSource);
+    }
+
     private static string Machine(string attributes, string body) =>
         $"{Types}[ReplicatedStateMachine(\"shop\")]\n{(attributes.Length == 0 ? "" : attributes + "\n")}public sealed partial class Shop "
         + $"{{ [Command] public void Do(CommandContext context) {{ {body} }} }}";

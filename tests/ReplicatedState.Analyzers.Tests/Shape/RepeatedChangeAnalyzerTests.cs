@@ -18,6 +18,10 @@ public sealed class RepeatedChangeAnalyzerTests
         "public sealed class Thing { public Thing(⟦List<string> items⟧) { Items = [.. items, \"end\"]; } "
         + "public List<string> Items { get; } }")]
     [InlineData("public sealed class Thing(⟦List<string> items⟧) { public List<string> Items { get; } = items.Append(\"end\").ToList(); }")]
+    [InlineData("public sealed class Thing { public int Next { get; ⟦set { field = value + 1; }⟧ } }")]
+    [InlineData(
+        "[MessagePack.MessagePackObject] public sealed class Thing { [MessagePack.IgnoreMember] private int _next; "
+        + "[MessagePack.Key(0)] public int Next { get => _next; ⟦set { this._next = value + 1; }⟧ } }")]
     public Task Constructors_and_setters_that_add_to_their_value_are_reported(string type) =>
         Diagnosis.FindsAsync(new RepeatedChangeAnalyzer(), "RSM0025", $"{type}\n{Machine}");
 
@@ -36,6 +40,13 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData("public sealed record Thing(int A, int B) { public int Sum => A + B; }")]
     [InlineData(
         "public sealed class Thing { public Thing(List<string> items) { Items = [.. items]; } public List<string> Items { get; } }")]
+    [InlineData("public sealed class Thing { public int Angle { get; set => field = value % 360; } }")]
+    [InlineData(
+        "public sealed class Thing { public int N { get; set { field = value; Label = $\"#{value}\"; } } "
+        + "public string? Label { get; set; } }")]
+    [InlineData(
+        "public sealed class Thing { public int N { get; set { if (value >= 0) { field = value; return; } "
+        + "throw new ArgumentException($\"Bad: {value}\"); } } }")]
     public Task Constructors_and_setters_that_only_assign_are_not_reported(string type) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{Machine}");
 
