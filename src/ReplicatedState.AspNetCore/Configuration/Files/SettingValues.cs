@@ -87,7 +87,7 @@ internal sealed class SettingValues
                     Add(ConfigurationPath.Combine(path, i.ToString(CultureInfo.InvariantCulture)), list.Items[i]);
                 break;
             // The text may be a secret, so the message doesn't quote it.
-            case SettingText { IsMisread: true } when IsSection(path.Split(':')[0]) && Paths.Contains(KeyOf(path)):
+            case SettingText { IsMisread: true } when IsSection(path.Split(':')[0]) && Keys.Contains(KeyOf(path).Split('.')[0]):
                 throw Mistake(node.Line, "YAML reads '!' and '&' as a tag or an anchor: remove that, or put the whole value in quotes");
             case SettingText { Text: { } text }:
                 Values[path] = Expand(text, node.Line);

@@ -124,7 +124,9 @@ internal sealed class YamlSettings
 
     private static bool IsMisread(Scalar scalar) =>
         scalar.Tag is { IsEmpty: false, IsNonSpecific: false, IsLocal: true }
-        || scalar is { Anchor.IsEmpty: false, Style: ScalarStyle.Plain, Value: "" };
+        || (scalar is { Style: ScalarStyle.Plain, Value: "" }
+            && (!scalar.Anchor.IsEmpty
+                || scalar.Tag is { IsEmpty: false, Value: not ("!" or "tag:yaml.org,2002:null" or "tag:yaml.org,2002:str") }));
 
     /// <summary>Whether a value is left open. A quoted text is never that.</summary>
     private static bool IsOpen(Scalar scalar) =>
