@@ -45,6 +45,18 @@ public sealed class InMemoryClientTests
     }
 
     [Fact]
+    public async Task Only_a_timer_that_renews_itself_without_a_delay_stops_the_clock()
+    {
+        var client = new InMemoryMetronomeClient();
+        await client.BeatAsync(TimeSpan.FromMilliseconds(1));
+        client.Advance(TimeSpan.FromSeconds(1001));
+        Assert.Equal(1_001_001, client.Machine.Beats);
+
+        await client.BeatAsync(TimeSpan.Zero);
+        Assert.Throws<InvalidOperationException>(() => client.Advance(TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
     public async Task Exceptions_of_timers_commands_are_recorded_for_the_test()
     {
         await _client.FailLaterAsync(TimeSpan.FromSeconds(1));

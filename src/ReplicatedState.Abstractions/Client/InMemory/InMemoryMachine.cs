@@ -19,6 +19,7 @@ namespace ReplicatedState;
 public sealed class InMemoryMachine
 {
     internal const uint Group = 1;
+    private const int TimersAtOnceMax = 1_000_000;
     private static readonly DateTimeOffset DefaultNow = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly UInt128 Secret = new(0x7265706c69636174, 0x6564207374617465);
     private readonly StateMachineDefinition _definition;
@@ -87,6 +88,7 @@ public sealed class InMemoryMachine
     /// <summary>Advances the log time. Timers that become due fire in order, each at its own due time.</summary>
     /// <param name="time">The time to advance by; not negative. Fractions of a millisecond are dropped.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is negative.</exception>
+    /// <exception cref="InvalidOperationException">A million timers fired at one moment: one renews itself without a delay.</exception>
     public void Advance(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
@@ -190,8 +192,10 @@ public sealed class InMemoryMachine
 
     private void FireTimers(long untilMs, ulong lastId)
     {
-        while (_effects.Timers.TakeDue(untilMs, lastId) is { } call)
+        int atOnce = 0;
+        while (atOnce < TimersAtOnceMax && _effects.Timers.TakeDue(untilMs, lastId) is { } call)
         {
+            atOnce = call.DueMs > _nowMs ? 1 : atOnce + 1;
             _nowMs = Math.Max(_nowMs, call.DueMs);
             _index++;
             try
@@ -203,6 +207,10 @@ public sealed class InMemoryMachine
                 _timerErrors.Add(error);
             }
         }
+
+        if (atOnce == TimersAtOnceMax)
+            throw new InvalidOperationException(
+                "A million timers fired at the same moment, so the time can't advance. Give a timer that schedules itself a delay.");
     }
 
     /// <summary>Executes a client's call: one command, or a batch.</summary>
