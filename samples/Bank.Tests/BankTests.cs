@@ -34,4 +34,8 @@ public sealed class BankTests
         Assert.Equal(150, (await bank.TotalsAsync()).Money);
     });
     // end page
+
+    [Fact]
+    public Task A_deposit_that_could_overflow_a_balance_is_rejected() =>
+        Assert.ThrowsAsync<CommandRejectedException>(() => new InMemoryBankClient().OpenAsync("Ann", long.MaxValue).AsTask());
 }

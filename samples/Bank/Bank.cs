@@ -7,6 +7,9 @@ namespace BankSample;
 [Emits<Account>(Name = "Opened")]
 public sealed partial class Bank
 {
+    /// <summary>With this limit, no balance and no sum overflows below nine million accounts.</summary>
+    public const long DepositMax = 1_000_000_000_000;
+
     [State] private readonly SortedDictionary<Guid, Account> _accounts = [];
 
     /// <summary>
@@ -21,6 +24,8 @@ public sealed partial class Bank
     {
         if (deposit < 0)
             throw new CommandRejectedException("invalid_amount", $"A deposit of {deposit} is less than nothing.");
+        if (deposit > DepositMax)
+            throw new CommandRejectedException("invalid_amount", $"A deposit is at most {DepositMax}.");
         var account = new Account(context.NewGuid(), owner, deposit, context.Now);
         _accounts.Add(account.Number, account);
         context.Emit(account);

@@ -16,6 +16,12 @@ var root = new RootCommand("Runs a replicated bank, kills its leader, and checks
 seconds.Validators.Add(result => RequireAtLeast(result, 5));
 clients.Validators.Add(result => RequireAtLeast(result, 1));
 nodes.Validators.Add(result => RequireAtLeast(result, 3));
+data.Validators.Add(result =>
+{
+    // The books are checked against the transfers of this run alone.
+    if (result.Tokens is [var given] && Directory.Exists(Path.Combine(given.Value, "n1")))
+        result.AddError($"{given.Value} holds the nodes of an earlier run. Choose an empty directory.");
+});
 root.SetAction(parsed => DemonstrateAsync(new DemonstrationOptions(
     parsed.GetValue(seconds),
     parsed.GetValue(clients),

@@ -1,4 +1,5 @@
 using JobQueueSample;
+using Microsoft.AspNetCore.Mvc;
 
 WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
 builder.AddReplicatedState().AddStateMachine<Jobs>();
@@ -8,8 +9,8 @@ builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInf
 WebApplication app = builder.Build();
 app.UseReplicatedStateProblems();
 app.MapReplicatedState();
-app.MapPost("/jobs", ValueTask<Job> (string recipient, int? seconds, IJobsClient jobs) =>
-    jobs.EnqueueAsync(recipient, TimeSpan.FromSeconds(seconds ?? 0)));
+app.MapPost("/jobs", ValueTask<Job> (string recipient, int? seconds, [FromHeader(Name = "Idempotency-Key")] Guid? key, IJobsClient jobs) =>
+    (key is null ? jobs : jobs.WithIdempotencyKey($"{key}")).EnqueueAsync(recipient, TimeSpan.FromSeconds(seconds ?? 0)));
 app.MapGet("/jobs/{id}", async Task<IResult> (long id, IJobsClient jobs) =>
     await jobs.FindAsync(id) is { } job ? Results.Ok(job) : Results.NotFound());
 await app.RunAsync();

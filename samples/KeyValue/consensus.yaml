@@ -3,7 +3,6 @@ consensus:
   node_id: "node-1"
   cluster_id: "my-cluster"
   bind_addr: "127.0.0.1"
-  bind_port: 7000
   http_port: 8080
   storage:
     path: "./data/consensus"

@@ -9,6 +9,9 @@ public sealed record Lease(string Owner, long Token, DateTimeOffset ExpiresAt);
 [ReplicatedStateMachine("locks")]
 public sealed partial class Locks
 {
+    /// <summary>A machine has 65 536 timers in 16 MiB. Within these limits, a renewal can always schedule its next one.</summary>
+    public const int LocksMax = 50_000, NameLengthMax = 64;
+
     [State] private readonly SortedDictionary<string, Lease> _leases = new(StringComparer.Ordinal);
     [State] private readonly SortedDictionary<string, TimerId> _expiries = new(StringComparer.Ordinal);
 
@@ -21,6 +24,10 @@ public sealed partial class Locks
     {
         if (Find(name) is { } held)
             throw new CommandRejectedException("held", $"The lock is held by {held.Owner}.");
+        if (name.Length > NameLengthMax)
+            throw new CommandRejectedException("invalid_name", $"A name has at most {NameLengthMax} characters.");
+        if (_leases.Count >= LocksMax)
+            throw new CommandRejectedException("too_many_locks", "Too many locks are held. Try again later.");
         ExpireAfter(duration, name, _lastToken + 1, context);
         return _leases[name] = new Lease(owner, ++_lastToken, context.Now + duration);
     }

@@ -1,4 +1,5 @@
 using LocksSample;
+using Microsoft.AspNetCore.Mvc;
 
 WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(args);
 builder.AddReplicatedState().AddStateMachine<Locks>();
@@ -8,8 +9,9 @@ WebApplication app = builder.Build();
 app.UseReplicatedStateProblems();
 app.MapReplicatedState();
 
-app.MapPost("/locks/{name}", ValueTask<Lease> (string name, string owner, int seconds, ILocksClient locks) =>
-    locks.AcquireAsync(name, owner, TimeSpan.FromSeconds(seconds)));
+app.MapPost("/locks/{name}", ValueTask<Lease> (
+    string name, string owner, int seconds, [FromHeader(Name = "Idempotency-Key")] Guid? key, ILocksClient locks) =>
+    (key is null ? locks : locks.WithIdempotencyKey($"{key}")).AcquireAsync(name, owner, TimeSpan.FromSeconds(seconds)));
 app.MapPut("/locks/{name}", ValueTask<Lease> (string name, long token, int seconds, ILocksClient locks) =>
     locks.RenewAsync(name, token, TimeSpan.FromSeconds(seconds)));
 app.MapDelete("/locks/{name}", async Task<IResult> (string name, long token, ILocksClient locks) =>

@@ -50,12 +50,16 @@ internal static class BankNode
         }).AddStateMachine<Bank>();
 
         WebApplication app = builder.Build();
+        app.UseReplicatedStateProblems();
         app.MapReplicatedState();
         app.MapReplicatedStateCalls(); // lets every caller execute every command, which is safe here: the nodes listen on loopback only
         app.MapGet(
             "/accounts", ValueTask<Account[]> (IBankClient bank, CancellationToken stop) => bank.AccountsAsync(cancellationToken: stop));
-        app.MapPost("/transfer", ValueTask<Receipt> (Transfer transfer, IBankClient bank, CancellationToken stop) =>
-            bank.TransferAsync(transfer, stop));
+        // A caller that got no answer posts the transfer again. The key makes that the same command.
+        app.MapPost("/transfer", async Task<IResult> (Transfer transfer, IBankClient bank, CancellationToken stop) =>
+            transfer.Id == Guid.Empty
+                ? Results.Text("A transfer needs an id.", statusCode: 400)
+                : Results.Ok(await bank.WithIdempotencyKey($"transfer:{transfer.Id}").TransferAsync(transfer, stop)));
         return app;
     }
 }

@@ -93,7 +93,8 @@ public sealed class FeatureListTests : IAsyncLifetime
         _directory,
         Repository.Sample("KeyValue"),
         $"--consensus:node_id={Names[node]}",
-        "--consensus:cluster_id=my-cluster",
+        "--config",
+        Repository.PathOf("samples/KeyValue/consensus.yaml"), // "dotnet run" finds it in the project's folder
         $"--consensus:http_port={_httpPorts[node]}",
         $"--consensus:storage:path={Path.Combine(_directory, Names[node])}",
         $"--consensus:peers={string.Join(',', Enumerable.Range(0, members).Select(i => $"{Names[i]}=127.0.0.1:{_peerPorts[i]}"))}"));

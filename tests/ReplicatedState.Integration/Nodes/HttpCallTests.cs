@@ -32,6 +32,22 @@ public sealed class HttpCallTests
                 Assert.Equal(80, (await PostAsync(node, route, balance, ("X-Session-Token", seen))).Body.GetProperty("result").GetInt64());
         }
 
+        // The bank's own route: a repeated transfer is the same one, and a rejection is no failure of the server.
+        var id = Guid.NewGuid();
+        (HttpStatusCode Status, string Body) paid = await TransferAsync(leader, id, 5);
+        Assert.Equal(HttpStatusCode.OK, paid.Status);
+        Assert.Equal(paid, await TransferAsync(follower, id, 5));
+        Assert.Equal(HttpStatusCode.BadRequest, (await TransferAsync(leader, Guid.Empty, 5)).Status);
+        Assert.Contains("insufficient_funds", (await TransferAsync(leader, Guid.NewGuid(), 500)).Body, StringComparison.Ordinal);
+
+        async Task<(HttpStatusCode Status, string Body)> TransferAsync(int node, Guid number, long amount)
+        {
+            using var body = new StringContent(
+                $$"""{"id": "{{number}}", "from": "{{ada}}", "to": "{{bob}}", "amount": {{amount}}}""", Encoding.UTF8, "application/json");
+            using HttpResponseMessage answer = await http.PostAsync($"http://127.0.0.1:{nodes.HttpPortOf(node)}/transfer", body);
+            return (answer.StatusCode, await answer.Content.ReadAsStringAsync());
+        }
+
         async Task<string> OpenAsync(int node, string owner, long deposit)
         {
             (JsonElement opened, _) = await PostAsync(

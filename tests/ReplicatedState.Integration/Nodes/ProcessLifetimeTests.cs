@@ -21,6 +21,9 @@ public sealed class ProcessLifetimeTests
             Assert.Empty(NodesOn(data, demonstration.Id));
         }
 
+        await using (BankProcess again = Demonstrate(data))
+            await again.SaysAsync("holds the nodes of an earlier run");
+
         Directory.Delete(data, recursive: true);
     }
 

@@ -37,9 +37,11 @@ internal sealed partial class SampleReadme(string sample) : IAsyncDisposable
         }
     }
 
-    public async Task<string> SendAsync(int node, string method, string path)
+    public async Task<string> SendAsync(int node, string method, string path, Guid? key = null)
     {
         using var request = new HttpRequestMessage(new HttpMethod(method), $"http://127.0.0.1:{PortFor($"808{node}")}{path}");
+        if (key is not null)
+            request.Headers.Add("Idempotency-Key", $"{key}");
         using HttpResponseMessage response = await Http.SendAsync(request);
         return await response.Content.ReadAsStringAsync();
     }

@@ -3,13 +3,16 @@ namespace ReplicatedState.Integration.Nodes;
 public sealed class SampleTests
 {
     [Theory]
-    [InlineData("JobQueue")]
-    [InlineData("Locks")]
-    public async Task A_sample_answers_as_its_README_shows(string name)
+    [InlineData("JobQueue", "/jobs?recipient=ada@example.com")]
+    [InlineData("Locks", "/locks/other?owner=ada&seconds=60")]
+    public async Task A_sample_answers_as_its_README_shows(string name, string repeated)
     {
         await using var sample = new SampleReadme(name);
         await sample.StartOneAsync();
         await sample.ReplayRequestsAsync();
+
+        var key = Guid.NewGuid();
+        Assert.Equal(await sample.SendAsync(0, "POST", repeated, key), await sample.SendAsync(0, "POST", repeated, key));
     }
 
     [Fact]

@@ -43,6 +43,18 @@ public sealed class LocksTests
         Assert.Null(await _locks.FindAsync("a"));
     }
 
+    [Fact]
+    public async Task A_lease_is_renewed_although_no_further_lock_can_be_taken()
+    {
+        Lease lease = await _locks.AcquireAsync("a", "ada", Minute);
+        await RejectedAsync("invalid_name", _locks.AcquireAsync(new string('a', Locks.NameLengthMax + 1), "bob", Minute));
+        for (int i = 1; i < Locks.LocksMax; i++)
+            await _locks.AcquireAsync($"{i}".PadRight(Locks.NameLengthMax, '鍵'), "bob", Minute);
+
+        await RejectedAsync("too_many_locks", _locks.AcquireAsync("b", "bob", Minute));
+        Assert.Equal(lease.Token, (await _locks.RenewAsync("a", lease.Token, Minute)).Token);
+    }
+
     private static async Task RejectedAsync(string code, ValueTask<Lease> call) =>
         Assert.Equal(code, (await Assert.ThrowsAsync<CommandRejectedException>(call.AsTask)).RejectionCode);
 }

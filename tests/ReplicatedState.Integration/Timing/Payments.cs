@@ -25,7 +25,7 @@ internal sealed class Payments : IAsyncDisposable
     {
         var payments = new Payments(nodes, clients);
         IBankClient bank = BankTrio.BankOf(payments._clients[0]);
-        payments._from = await bank.OpenAsync("from", long.MaxValue / 2);
+        payments._from = await bank.OpenAsync("from", Bank.DepositMax);
         payments._to = await bank.OpenAsync("to", 0);
         payments._paying = Task.WhenAll(payments._clients.Select(payments.GoOnPayingAsync));
         return payments;
