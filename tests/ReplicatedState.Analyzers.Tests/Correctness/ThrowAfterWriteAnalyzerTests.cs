@@ -31,7 +31,9 @@ public sealed class ThrowAfterWriteAnalyzerTests
         "[Command] public void Do(string a) { if (!_balances.Remove(a, out long value)) throw new InvalidOperationException(); "
         + "if (value > 0) ⟦throw new InvalidOperationException();⟧ }")]
     [InlineData("[Command] public void Do(long a) { if (a > 0) _count++; if (a > 5) ⟦throw new InvalidOperationException();⟧ }")]
-    [InlineData("[Command] public void Do(long a) { _count++; ⟦Check()⟧; void Check() { if (a < 0) throw new CommandRejectedException(\"a\", \"b\"); } }")]
+    [InlineData(
+        "[Command] public void Do(long a) { _count++; ⟦Check()⟧; "
+        + "void Check() { if (a < 0) throw new CommandRejectedException(\"a\", \"b\"); } }")]
     [InlineData("[Command] public void Do(string a) { bool added = _names.Add(a); if (added) ⟦throw new InvalidOperationException();⟧ }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new ThrowAfterWriteAnalyzer(), "RSM2002", Head + members + "}");

@@ -21,7 +21,8 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n  security:\n    cluster_token: &Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
     [InlineData("consensus:\n  security:\n    cluster_token: !file '/run/token'\n", "line 3: YAML reads '!' and '&'")]
     [InlineData("consensus:\n  security:\n    cluster_token: !!Xk3abcdefghijklmn\n", "line 3: YAML reads '!' and '&'")]
-    [InlineData("consensus:\n  admin_api:\n    users:\n      bob:\n        api_key: !Xk3abcdefghijklmn\n", "line 5: YAML reads '!' and '&'")]
+    [InlineData(
+        "consensus:\n  admin_api:\n    users:\n      bob:\n        api_key: !Xk3abcdefghijklmn\n", "line 5: YAML reads '!' and '&'")]
     [InlineData("consensus:\n  peers:\n    - &n1\n", "line 3: YAML reads '!' and '&'")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
