@@ -3,22 +3,24 @@ namespace ReplicatedState.Runtime.Storage;
 /// <summary>A list of positions that shrinks at both ends. It is kept in small blocks, so that a compaction frees its memory.</summary>
 internal sealed class EntryPlaces
 {
-    private const int BlockLength = 256;
-    private readonly List<EntryPlace[]> _blocks = [];
+    private const int BlockLength = EntryPlaceBlock.Capacity;
+    private readonly List<EntryPlaceBlock> _blocks = [];
     private int _first;
 
     public int Count { get; private set; }
 
-    public ref EntryPlace this[int at] => ref _blocks[(_first + at) / BlockLength][(_first + at) % BlockLength];
+    public EntryPlace this[int at] => _blocks[(_first + at) / BlockLength][(_first + at) % BlockLength];
 
     public void Add(in EntryPlace place)
     {
         if (_first + Count == _blocks.Count * BlockLength)
-            _blocks.Add(new EntryPlace[BlockLength]);
-        this[Count++] = place;
+            _blocks.Add(new EntryPlaceBlock());
+        _blocks[(_first + Count++) / BlockLength].Add(place);
     }
 
-    public void RemoveLast() => this[--Count] = default;
+    public void Replace(int at, in EntryPlace place) => _blocks[(_first + at) / BlockLength].Replace((_first + at) % BlockLength, place);
+
+    public void RemoveLast() => _blocks[(_first + --Count) / BlockLength].RemoveLast();
 
     public void RemoveFirst(int count)
     {
@@ -29,10 +31,10 @@ internal sealed class EntryPlaces
     /// <summary>Where the first position in a segment is; −1 if there is none.</summary>
     public int IndexIn(JournalSegment? segment)
     {
-        for (int at = 0; at < Count; at++)
+        for (int block = 0; block < _blocks.Count; block++)
         {
-            if (ReferenceEquals(this[at].Segment, segment))
-                return at;
+            if (_blocks[block].IndexIn(segment, from: block == 0 ? _first : 0) is >= 0 and var within)
+                return (block * BlockLength) + within - _first;
         }
 
         return -1;

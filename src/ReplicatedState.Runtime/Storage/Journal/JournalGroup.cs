@@ -42,7 +42,7 @@ internal sealed class JournalGroup(GroupId id)
         int at = (int)(index - Base.Index - 1);
         Forget(_places[at]);
         place.Segment!.LiveBytes += place.SizeBytes;
-        _places[at] = place;
+        _places.Replace(at, place);
     }
 
     public void Truncate(ulong from)
