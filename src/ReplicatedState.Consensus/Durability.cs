@@ -13,6 +13,9 @@ namespace ReplicatedState.Consensus;
 // - P8: A node applies only entries that are committed and durable on its own disk.
 public sealed partial class RaftCore
 {
+    /// <summary>A slow sync has dozens of operations waiting, and in time each would grow to hold the largest batch.</summary>
+    private const int SparesMax = 8;
+
     /// <summary>Operations that the executor has taken and not yet reported as durable, oldest first.</summary>
     private readonly Queue<Persist> _inFlight = new();
     private readonly Stack<Persist> _spare = new();
@@ -79,7 +82,8 @@ public sealed partial class RaftCore
             attested = operation.Attested;
             hardState = operation.HardState ?? hardState;
             operation.Clear();
-            _spare.Push(operation);
+            if (_spare.Count < SparesMax)
+                _spare.Push(operation);
         }
 
         if (!any)

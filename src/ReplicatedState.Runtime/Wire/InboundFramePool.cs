@@ -5,7 +5,9 @@ namespace ReplicatedState.Runtime.Wire;
 /// <summary>A pool of frames to decode into. Safe for concurrent use; keeps a limited number.</summary>
 internal sealed class InboundFramePool(SlabPool slabs)
 {
-    private const int KeptMax = 256;
+    /// <summary>Few, because each frame keeps room for the most entries that it has held.</summary>
+    private const int KeptMax = 16;
+
     private readonly Lock _gate = new();
     private readonly Stack<InboundFrame> _frames = new();
 
