@@ -30,5 +30,8 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
         return false;
     }
 
-    public ISharedReads CreateSharedReads(string? machine) => new SharedReads(() => node.TakingQueries(machine), node.Confirm, clock);
+    public ISharedReads CreateSharedReads(string? machine) => new SharedReads(
+        () => node.TakingQueries(machine),
+        new DeferredConfirmation(node.Confirm, static () => ThreadPool.PendingWorkItemCount).Confirm,
+        clock);
 }

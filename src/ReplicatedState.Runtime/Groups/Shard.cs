@@ -98,11 +98,14 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     /// <summary>Posts a call; false if too much is waiting. The shard sleeps on if the call has to wait for other mail anyway.</summary>
     public bool TryPost(GroupReplica group, NodeRequest request)
     {
-        Awaited first = IncomingCalls.AwaitedBy(request); // once posted, the object may belong to another call
+        // Once posted, the object may belong to another call.
+        Awaited first = IncomingCalls.AwaitedBy(request);
+        bool isOnlySent = group.Parts.Incoming.IsOnlySent(request);
+        bool isBatch = request is QueryBarrier { HasGathered: true };
         if (!_mailbox.TryPost(ShardMail.Request(group, request)))
             return false;
-        bool proposesHere = IsAloneAgain() && first == Awaited.Disk && Handoff.Current is null;
-        if (!group.Parts.Incoming.Awaits(first) && !(proposesHere && TryTurnHere()))
+        bool sendsHere = (IsAloneAgain() || isBatch) && isOnlySent && Handoff.Current is null;
+        if (!group.Parts.Incoming.Awaits(first) && !(sendsHere && TryTurnHere()))
             _wake?.Wake();
         return true;
     }

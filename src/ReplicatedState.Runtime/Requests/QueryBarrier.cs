@@ -9,6 +9,9 @@ internal abstract class QueryBarrier : NodeRequest
 {
     protected QueryBarrier() => (Kind, Consistency) = (RequestKind.Query, ReadConsistency.Linearizable);
 
+    /// <summary>Whether queries have had time to join. If not, they join while the shard's thread wakes.</summary>
+    public bool HasGathered { get; set; }
+
     /// <summary>Called before the leader is asked. A query that joined later could miss a write that was acknowledged in between.</summary>
     public abstract void Close();
 }

@@ -111,6 +111,18 @@ public sealed class HotPathTests(ITestOutputHelper output)
         TestCall Call() => kind == RequestKind.Query ? leader.Query(Tally.TotalOf("a")) : leader.Command(Tally.Add("a", 1));
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public void A_single_readers_thread_may_begin_the_round_if_other_voters_have_to_answer(int nodes, bool mayBegin)
+    {
+        TestCluster cluster = TestCluster.Formed(nodes);
+        IncomingCalls calls = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Incoming;
+        using var read = new WaitedCall { Kind = RequestKind.Query, Consistency = ReadConsistency.Linearizable };
+
+        Assert.Equal(mayBegin, calls.IsOnlySent(read));
+    }
+
     [Fact]
     public void Reads_in_a_row_ask_one_follower_and_the_other_once_a_tick()
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Requests;
@@ -80,6 +81,42 @@ public sealed class ThreadedNodeTests
             Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
             Assert.NotEqual(Environment.CurrentManagedThreadId, call.AnsweringThread);
         }
+    }
+
+    [Fact]
+    public async Task A_sole_voter_runs_no_linearizable_query_on_its_callers_thread()
+    {
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        ReplicatedNode node = await StartLeaderAsync(scheduler);
+
+        for (int i = 0; i < 20 * ApplyPace.ProbationCalls; i++)
+        {
+            using var call = new WaitedCall { Kind = RequestKind.Query, Payload = Payload.Of(Tally.TotalOf("a")) };
+            node.Submit(call);
+            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
+            Assert.NotEqual(Environment.CurrentManagedThreadId, call.AnsweringThread);
+        }
+    }
+
+    [Theory]
+    [InlineData(true, 20)]
+    [InlineData(false, 0)]
+    public async Task Only_a_barrier_that_has_gathered_its_queries_is_confirmed_on_its_callers_thread(bool hasGathered, int turns)
+    {
+        using var scheduler = new ThreadedScheduler(new SystemClock());
+        ReplicatedNode node = await StartLeaderAsync(scheduler, new TurnCountingClock());
+        GroupReplica replica = node.RunningParts.Groups.Find("tally")!;
+        long before = TurnCountingClock.TurnsOfThisThread;
+
+        using var patience = new CancellationTokenSource(Patience);
+        for (int i = 0; i < 200 || TurnCountingClock.TurnsOfThisThread < before + turns; i++)
+        {
+            using var barrier = new WaitedBarrier { HasGathered = hasGathered };
+            node.Confirm(replica, barrier);
+            barrier.Done.Wait(patience.Token);
+        }
+
+        Assert.Equal(hasGathered, TurnCountingClock.TurnsOfThisThread > before);
     }
 
     [Theory]
@@ -233,6 +270,19 @@ public sealed class ThreadedNodeTests
         public long MonotonicMs => _clock.MonotonicMs;
 
         public long MonotonicUs => _clock.MonotonicUs;
+    }
+
+    private sealed class WaitedBarrier : QueryBarrier, IDisposable
+    {
+        public ManualResetEventSlim Done { get; } = new();
+
+        public override void Close()
+        {
+        }
+
+        public override void Complete(in NodeReply reply) => Done.Set();
+
+        public void Dispose() => Done.Dispose();
     }
 
     private sealed class CountingActor : IActor

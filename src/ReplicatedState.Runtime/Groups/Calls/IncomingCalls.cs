@@ -15,6 +15,7 @@ internal sealed class IncomingCalls(
     Completions completions)
 {
     private volatile Awaited _awaited;
+    private volatile bool _hasSeveralVoters;
 
     /// <summary>What a call has to wait for, if the leader does.</summary>
     public static Awaited AwaitedBy(NodeRequest request) => request switch
@@ -24,6 +25,17 @@ internal sealed class IncomingCalls(
         _ => Awaited.Nothing,
     };
 
+    /// <summary>
+    /// Whether the turn that takes a call only sends it on. A sole voter would run a query in that turn, and a caller that runs the turn
+    /// couldn't cancel it. Any thread.
+    /// </summary>
+    public bool IsOnlySent(NodeRequest request) => AwaitedBy(request) switch
+    {
+        Awaited.Disk => true,
+        Awaited.ReadRound => _hasSeveralVoters || request is QueryBarrier,
+        _ => false,
+    };
+
     /// <summary>Whether the group waited for this at the end of its last turn. Any thread.</summary>
     public bool Awaits(Awaited what) => (_awaited & what) != 0;
 
@@ -31,8 +43,10 @@ internal sealed class IncomingCalls(
     public bool PublishAwaited()
     {
         Awaited awaited = core.IsConfirmingReads ? Awaited.ReadRound : Awaited.Nothing;
-        if (core.Status is { Role: RaftRole.Leader } status && status.Durable.Index < status.Last.Index)
+        CoreStatus status = core.Status;
+        if (status.Role == RaftRole.Leader && status.Durable.Index < status.Last.Index)
             awaited |= Awaited.Disk;
+        _hasSeveralVoters = status.Configuration.Voters.Length > 1;
         bool hasEnded = Awaits(~awaited);
         _awaited = awaited;
         return hasEnded;
