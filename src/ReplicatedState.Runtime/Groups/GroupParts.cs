@@ -91,7 +91,7 @@ internal sealed class GroupParts
         Hasher = new StateHasher(node, group, Machine, Loans, Apply, own, states);
         Confirmation = new HashConfirmation(node, group, Core, applied, Reports, services.Sender, log.Snapshot.Index);
         Trust = new ReplicaTrust(node, group, view, Core, Machine, own, Confirmation, sentences, Calls, services.Snapshots, mail);
-        var witnesses = new Witnesses(Core, Reports, patienceMs: 2L * raft.ElectionTimeoutMaxMs);
+        var witnesses = new Witnesses(Core, patienceMs: 2L * raft.ElectionTimeoutMaxMs);
         var orders = new StateHashOrders(Core, own, Reports, firstPauseMs: 2L * raft.ElectionTimeoutMaxMs);
         Comparison = new LeaderComparison(
             node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, witnesses, orders, applied, states);

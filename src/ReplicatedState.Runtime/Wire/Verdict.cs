@@ -13,7 +13,7 @@ internal enum VerdictKind : byte
     /// <summary>It differs from the leader's, and it isn't known yet which one is right.</summary>
     Doubt = 2,
 
-    /// <summary>It differs from the leader's, which a majority of the voters has.</summary>
+    /// <summary>It differs from the leader's, which a majority of the voters has, or all that aren't being reinstalled.</summary>
     Minority = 3,
 
     /// <summary>It differs from the leader's, and no majority of the voters has the same hash.</summary>
@@ -36,7 +36,8 @@ internal enum HashKind : byte
 /// <param name="Kind">What was found.</param>
 /// <param name="Hash">The hash that was compared.</param>
 /// <param name="At">
-/// The index, and the right hash there; for <see cref="VerdictKind.Doubt"/> and <see cref="VerdictKind.NoMajority"/> the leader's hash.
+/// The index, and the right hash there; for <see cref="VerdictKind.Doubt"/> and <see cref="VerdictKind.NoMajority"/> the leader's hash,
+/// or for the latter 0 if the leader has forgotten it.
 /// </param>
 internal readonly record struct Verdict(GroupId Group, ulong Term, VerdictKind Kind, HashKind Hash, HashCheckpoint At) : IFrameBody
 {

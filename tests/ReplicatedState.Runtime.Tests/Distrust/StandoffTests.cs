@@ -65,6 +65,39 @@ public sealed class StandoffTests : IDisposable
     }
 
     [Fact]
+    public void Replicas_that_diverge_again_are_reinstalled_although_the_trusted_voters_are_no_majority()
+    {
+        TestCluster cluster = DivergingCluster.Start(4, out TestNode diverging);
+        TestNode leader = cluster.Leader;
+        TestNode right = cluster.Nodes.First(node => node != diverging && node != leader);
+        TestNode[] wrong = [.. cluster.Nodes.Except([leader, right])];
+        foreach (TestNode node in wrong)
+        {
+            node.Kill();
+            node.Machines = diverging.Machines;
+            node.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        Diverge(cluster);
+        cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
+        Array.ForEach(wrong, static node => node.Actors.Hold(static name => name.StartsWith("snapshots", StringComparison.Ordinal)));
+        Keep(leader);
+        cluster.RunUntil(() => right.Group() is { Quarantine: null });
+        cluster.RunFor(200);
+
+        DivergingTally.Divergence = 1;
+        Add(cluster, 1);
+        Array.ForEach(wrong, static node => node.Actors.Release());
+        cluster.RunUntil(() => wrong.All(node => node.Group()!.SnapshotsInstalled >= 1 && node.Group()!.Applied == leader.Group()!.Applied));
+        DivergingTally.Divergence = 0;
+
+        AssertEnds(cluster);
+        Assert.Equal(0, leader.Group()!.SnapshotsInstalled);
+        Assert.All(wrong, static node => Assert.Equal(2, node.Group()!.SnapshotsInstalled));
+    }
+
+    [Fact]
     public void Two_reinstalled_replicas_that_agree_are_not_overwritten_by_a_leader_that_differs()
     {
         TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
@@ -154,6 +187,63 @@ public sealed class StandoffTests : IDisposable
 
         AssertEnds(cluster);
         Assert.Equal(1, diverging.Group()!.SnapshotsInstalled);
+    }
+
+    [Fact]
+    public void A_new_leader_without_a_hash_of_its_state_orders_one_for_followers_in_doubt()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        TestNode right = cluster.Leader;
+        TestNode third = cluster.Nodes.Single(node => node != diverging && node != right);
+        cluster.Network.Cut(third.Address, right.Address);
+        DoubtStates(cluster, diverging);
+        third.Carry(GroupOperationKind.Snapshot);
+        cluster.RunUntil(() => third.Group()!.SnapshotIndex >= right.Group()!.StateComparison!.Index);
+        third.Kill();
+        third.Start();
+        right.Carry(GroupOperationKind.TransferLeadership, third.Name);
+        cluster.Network.Heal();
+
+        cluster.RunUntil(() => third.Leads());
+
+        AssertEnds(cluster);
+        Assert.Equal((0, 1), (right.Group()!.SnapshotsInstalled, diverging.Group()!.SnapshotsInstalled));
+    }
+
+    [Fact]
+    public void A_doubt_of_states_ends_when_the_other_voter_restarts_and_replays_to_the_leaders_state()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        TestNode leader = cluster.Leader;
+        KillThird(cluster, diverging);
+        DoubtStates(cluster, diverging);
+        ulong term = leader.Group()!.Term;
+
+        diverging.Kill();
+        diverging.Start();
+
+        cluster.RunUntil(() => leader.Group()!.Quarantine is null);
+        Assert.Equal(term, leader.Group()!.Term);
+    }
+
+    [Fact]
+    public void A_difference_goes_to_the_operator_although_the_leader_has_forgotten_its_hash_there()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, TestCluster.Raft with { TrailingLogs = 0 });
+        TestNode leader = cluster.Leader;
+        TestNode third = KillThird(cluster, diverging);
+        DivergingTally.Divergence = 1;
+        TestCall first = leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => first.IsComplete && diverging.Group()!.Applied >= first.Index);
+        DivergingTally.Divergence = 0;
+        leader.Carry(GroupOperationKind.Snapshot);
+        cluster.Network.TransmissionUs = static (lane, _) => lane == Lane.Bulk ? 150_000 : 0;
+        Add(cluster, 100);
+        cluster.RunUntil(() => leader.Group()!.Applied >= first.Index + 100);
+
+        third.Start();
+
+        cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
     }
 
     [Theory]

@@ -5,8 +5,8 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>What the other members have reported to this leader about themselves, and which of them are up.</summary>
 /// <param name="freshMs">
-/// How long a refusal, a wish for a confirmation and a sign of life count. A member repeats the first two, and a member that is up
-/// answers heartbeats.
+/// How long a refusal, a reinstall, a wish for a confirmation and a sign of life count. A member repeats the first three, and a member that
+/// is up answers heartbeats.
 /// </param>
 internal sealed class MemberReports(long freshMs)
 {
@@ -14,7 +14,12 @@ internal sealed class MemberReports(long freshMs)
     private readonly Dictionary<RaftId, long> _seenAtMs = [];
 
     /// <summary>Records a member's report.</summary>
-    public void Take(RaftId from, in ReplicaReport report, long nowMs) => _reports[from] = (report, nowMs);
+    public void Take(RaftId from, in ReplicaReport report, long nowMs)
+    {
+        // Earlier releases report a repeated quarantine like this until it is durable, and the hashes of a member in doubt would count.
+        bool isWrongAgain = StandingOf(from) == ReplicaStanding.Proving && report is { Standing: ReplicaStanding.Doubted, Since: 0 };
+        _reports[from] = (isWrongAgain ? report with { Standing = ReplicaStanding.Proving } : report, nowMs);
+    }
 
     /// <summary>Forgets everything, because the term or the leader has changed and every member reports anew.</summary>
     public void Clear()
@@ -57,19 +62,23 @@ internal sealed class MemberReports(long freshMs)
     /// <summary>Whether a member's hashes count: it isn't known to be wrong, and isn't waiting to be found right again.</summary>
     public bool IsTrusted(RaftId member) => StandingOf(member) is ReplicaStanding.Trusted or ReplicaStanding.Doubted;
 
+    /// <summary>Whether a member answers nothing because of the hash of its whole state.</summary>
+    public bool DoubtsItsState(RaftId member) => Of(member) is { Standing: ReplicaStanding.Doubted, Since: (ulong)HashKind.State };
+
+    /// <summary>
+    /// Whether a member takes its state from the leader, so that it can't contradict the leader. One that is only halted asks for no
+    /// snapshot, and may return with a state of its own.
+    /// </summary>
+    public bool IsReinstalled(RaftId member, long nowMs) =>
+        FreshOf(member, nowMs) is { Standing: ReplicaStanding.Proving } or { Standing: ReplicaStanding.Quarantined, Since: > 0 };
+
     /// <summary>The index of a snapshot that a member has saved and wants confirmed; 0 if there is none.</summary>
     public ulong AwaitedBy(RaftId member, long nowMs) =>
-        _reports.TryGetValue(member, out (ReplicaReport Report, long AtMs) heard)
-            && heard.Report.Standing == ReplicaStanding.Trusted
-            && nowMs - heard.AtMs < freshMs
-            ? heard.Report.Since
-            : 0;
+        FreshOf(member, nowMs) is { Standing: ReplicaStanding.Trusted } report ? report.Since : 0;
 
     /// <summary>Why a member takes no entries; null if it takes them, as far as known.</summary>
-    public string? RefusalOf(RaftId member, long nowMs) =>
-        _reports.TryGetValue(member, out (ReplicaReport Report, long AtMs) heard)
-            && heard.Report.Refusal is { Length: > 0 }
-            && nowMs - heard.AtMs < freshMs
-            ? heard.Report.Refusal
-            : null;
+    public string? RefusalOf(RaftId member, long nowMs) => FreshOf(member, nowMs) is { Refusal.Length: > 0 } report ? report.Refusal : null;
+
+    private ReplicaReport? FreshOf(RaftId member, long nowMs) =>
+        _reports.TryGetValue(member, out (ReplicaReport Report, long AtMs) heard) && nowMs - heard.AtMs < freshMs ? heard.Report : null;
 }

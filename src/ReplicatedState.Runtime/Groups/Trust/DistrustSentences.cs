@@ -11,15 +11,16 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
 {
     public string Minority(in Verdict verdict) => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)}, and {verdict.At.Hash:x32} on a majority "
-        + $"of the voters. A command did here what it didn't do there: it depends on more than its arguments, its context and the state, "
-        + $"or the hardware failed. The node votes and stores, and answers nothing of the group. {WayOut}");
+        $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)}, and {verdict.At.Hash:x32} on the "
+        + $"voters that decide. A command did here what it didn't do there: it depends on more than its arguments, its context and the "
+        + $"state, or the hardware failed. The node votes and stores, and answers nothing of the group. {WayOut}");
 
     public string NoMajority(in Verdict verdict) => string.Create(
         CultureInfo.InvariantCulture,
         $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)}, "
-        + $"the voters differ, and no majority has the same. It isn't known which state is right, so none of them answers. Decide whose "
-        + $"state to keep, stop that node, delete {files.PathOf(group.Id)} there, and start it again: the others reinstall from it.");
+        + $"the voters differ, and no majority is known to have the same. It isn't known which state is right, so none of them answers. "
+        + $"Decide which voter's state to keep, stop that node, delete {files.PathOf(group.Id)} there, and start it again: "
+        + $"the others reinstall from it.");
 
     public string Doubt(in Verdict verdict, string other) => string.Create(
         CultureInfo.InvariantCulture,

@@ -30,6 +30,7 @@ internal sealed class LeaderComparison(
     private readonly Func<ulong, UInt128?> _ownApplyHash = own.ApplyAt;
     private readonly Func<ulong, UInt128?> _ownStateHash = own.StateAt;
     private readonly Predicate<RaftId> _isTrusted = reports.IsTrusted;
+    private readonly Func<RaftId, bool> _doubtsItsState = reports.DoubtsItsState;
     private readonly Predicate<RaftId> _isStranded = witnesses.IsStranded;
     private readonly List<Judgement> _judgements = [];
     private readonly Dictionary<RaftId, (Verdict Verdict, long AtMs)> _told = [];
@@ -37,9 +38,6 @@ internal sealed class LeaderComparison(
     private bool _isLookMissed;
 
     private bool Leads => core.Role == RaftRole.Leader;
-
-    private bool IsStateUndecided => trust is { Standing: ReplicaStanding.Doubted, DoubtOf: HashKind.State }
-        || _judgements.Exists(static judgement => judgement.Kind == JudgementKind.Undecided);
 
     /// <summary>Records the apply hash that a member sent with its heartbeat response.</summary>
     public void OnClaim(in Message answer)
@@ -152,8 +150,11 @@ internal sealed class LeaderComparison(
         foreach (RaftId member in members.Members())
         {
             HashCheckpoint state = reports.Of(member).State;
-            // A hash of a state that is being replaced doesn't count.
-            if (reports.IsTrusted(member) && state.Index == index && states.EqualAt(member).Index == 0 && !states.Differs(member))
+            if (!reports.IsTrusted(member) || state.Index != index)
+                continue; // a hash of a state that is being replaced doesn't count
+            if (states.Differs(member) && state == own.State)
+                states.Forget(member, nowMs); // it has restarted, and its replay gave another state
+            else if (states.EqualAt(member).Index == 0 && !states.Differs(member))
                 states.Take(member, state, nowMs);
         }
 
@@ -178,22 +179,31 @@ internal sealed class LeaderComparison(
 
         foreach (Judgement judgement in _judgements)
             ActOn(judgement, hash, members, nowMs);
-        if (hash == HashKind.State && _noMajority.At.Index == 0 && IsStateUndecided)
+        if (hash == HashKind.State && _noMajority.At.Index == 0 && IsStateUndecided(members))
             orders.RepeatIfMissed(members, nowMs);
         return true;
     }
 
+    /// <summary>A member's doubt may stem from an earlier leader.</summary>
+    private bool IsStateUndecided(Configuration members) => trust is { Standing: ReplicaStanding.Doubted, DoubtOf: HashKind.State }
+        || _judgements.Exists(static judgement => judgement.Kind == JudgementKind.Undecided)
+        || members.Members().Any(_doubtsItsState);
+
     private void ActOn(in Judgement judgement, HashKind hash, Configuration members, long nowMs)
     {
         ReplicaStanding standing = reports.StandingOf(judgement.Member);
-        if (standing == ReplicaStanding.Quarantined || own.At(hash, judgement.Differs.Index) is not { } ownHash)
+
+        // This leader may have forgotten its hash there. Only the verdict of no majority holds without it.
+        UInt128? ownHash = own.At(hash, judgement.Differs.Index);
+        if (standing == ReplicaStanding.Quarantined || (ownHash is null && judgement.Kind != JudgementKind.NoMajority))
             return;
         var verdict = new Verdict(
-            group.Id, core.Status.HardState.Term, VerdictKind.Minority, hash, new HashCheckpoint(judgement.Differs.Index, ownHash));
+            group.Id, core.Status.HardState.Term, VerdictKind.Minority, hash, judgement.Differs with { Hash = ownHash ?? 0 });
         switch (judgement.Kind)
         {
             case JudgementKind.MemberInMinority:
-            case JudgementKind.Undecided when HasOnlyState(members) && !MayOutvote(members, hash, judgement.Differs):
+            case JudgementKind.Undecided
+                when HasOnlyState(members, hash, judgement.Differs.Index, nowMs) && !MayOutvote(members, hash, judgement.Differs):
                 Tell(judgement.Member, verdict, nowMs);
                 break;
             case JudgementKind.NoMajority:
@@ -210,9 +220,13 @@ internal sealed class LeaderComparison(
         }
     }
 
-    /// <summary>Whether all other voters take their state from this leader, as after an operator's choice. None will ever decide.</summary>
-    private bool HasOnlyState(Configuration members) => trust.Standing == ReplicaStanding.Trusted
-        && members.Voters.Union(members.OutgoingVoters).All(voter => voter == node.Identity.RaftId || witnesses.IsReinstalled(voter));
+    /// <summary>
+    /// Whether all other voters have this leader's hash or take their state from it, as after an operator's choice. None will ever decide.
+    /// </summary>
+    private bool HasOnlyState(Configuration members, HashKind hash, ulong index, long nowMs) => trust.Standing == ReplicaStanding.Trusted
+        && members.Voters.Union(members.OutgoingVoters).All(voter => voter == node.Identity.RaftId
+            || reports.IsReinstalled(voter, nowMs)
+            || (reports.IsTrusted(voter) && ComparisonOf(hash).EqualAt(voter).Index >= index && !ComparisonOf(hash).Differs(voter)));
 
     /// <summary>Whether a majority may yet agree on another hash. Then this leader would be the wrong one.</summary>
     private bool MayOutvote(Configuration members, HashKind hash, HashCheckpoint differs) =>
@@ -255,7 +269,7 @@ internal sealed class LeaderComparison(
             ReplicaReport report = reports.Of(member);
             if (report.Standing is not (ReplicaStanding.Doubted or ReplicaStanding.Proving))
                 continue;
-            HashKind hash = report is { Standing: ReplicaStanding.Doubted, Since: (ulong)HashKind.State } ? HashKind.State : HashKind.Apply;
+            HashKind hash = reports.DoubtsItsState(member) ? HashKind.State : HashKind.Apply;
             HashCheckpoint equal = ComparisonOf(hash).EqualAt(member);
             ulong atLeast = report.Standing == ReplicaStanding.Proving ? Math.Max(1, report.Since) : 1;
             if (equal.Index >= atLeast && !ComparisonOf(hash).Differs(member))

@@ -1,13 +1,11 @@
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Which voters may still report a hash, so that a leader's verdict waits for them.</summary>
 /// <param name="core">The leader's core.</param>
-/// <param name="reports">The members' reports.</param>
 /// <param name="patienceMs">How long a refused voter is waited for: a new leader may yet learn that its snapshot is confirmed.</param>
-internal sealed class Witnesses(RaftCore core, MemberReports reports, long patienceMs)
+internal sealed class Witnesses(RaftCore core, long patienceMs)
 {
     private readonly Dictionary<RaftId, (long FirstMs, long LastMs)> _refusals = [];
 
@@ -20,13 +18,6 @@ internal sealed class Witnesses(RaftCore core, MemberReports reports, long patie
 
     /// <summary>Whether a voter can't catch up while the leader is in doubt. Waiting for it would halt the group for good.</summary>
     public bool IsStranded(RaftId voter) => _refusals.GetValueOrDefault(voter).LastMs - FirstRefusalOf(voter) > patienceMs;
-
-    /// <summary>
-    /// Whether a voter takes its state from the leader, so that it can't contradict the leader. One that is only halted asks for no
-    /// snapshot, and may return with a state of its own.
-    /// </summary>
-    public bool IsReinstalled(RaftId voter) =>
-        reports.Of(voter) is { Standing: ReplicaStanding.Proving } or { Standing: ReplicaStanding.Quarantined, Since: > 0 };
 
     /// <summary>Forgets the refusals, because the doubt or the term has ended.</summary>
     public void Clear() => _refusals.Clear();
