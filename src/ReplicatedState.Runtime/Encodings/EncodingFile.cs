@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Text.Json;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Encodings;
@@ -61,11 +62,29 @@ internal sealed class EncodingFile
         }
     }
 
-    /// <summary>Notes that the machine runs here now. Written by the next <see cref="Save"/>.</summary>
-    public void Learn(StateMachineManifest manifest)
+    /// <summary>The highest id of a group in which the machine has run here; 0 if none is known.</summary>
+    public uint NewestGroupOf(string machine)
     {
         lock (_gate)
-            _encodings[manifest.Name] = new Known(manifest.Version, manifest.EncodingHash, MemberOrder.Of(manifest));
+            return _encodings.GetValueOrDefault(machine)?.NewestGroup ?? 0;
+    }
+
+    /// <summary>Notes that the machine runs here now. Written by the next <see cref="Save"/>.</summary>
+    public void Learn(StateMachineManifest manifest, GroupId group = default)
+    {
+        lock (_gate)
+            _encodings[manifest.Name] = new Known(
+                manifest.Version, manifest.EncodingHash, MemberOrder.Of(manifest), Math.Max(group.Value, NewestGroupOf(manifest.Name)));
+    }
+
+    /// <summary>Forgets a machine that ran only in groups before its oldest one. Ids aren't reused, so those were retired.</summary>
+    public void ForgetRetired(string machine, uint oldestGroup)
+    {
+        lock (_gate)
+        {
+            if (NewestGroupOf(machine) is > 0 and var newest && newest < oldestGroup)
+                _encodings.Remove(machine);
+        }
     }
 
     /// <summary>
@@ -96,6 +115,7 @@ internal sealed class EncodingFile
                 json.WriteStartObject(machine);
                 json.WriteNumber("version", known.Version);
                 json.WriteString("encoding", known.Hash.ToString("x16", CultureInfo.InvariantCulture));
+                json.WriteNumber("group", known.NewestGroup);
                 json.WriteStartObject("members");
                 foreach ((string type, string order) in known.Orders)
                     json.WriteString(type, order);
@@ -123,7 +143,8 @@ internal sealed class EncodingFile
                 var orders = new SortedDictionary<string, string>(StringComparer.Ordinal);
                 foreach (JsonProperty type in machine.Value.GetProperty("members").EnumerateObject())
                     orders[type.Name] = type.Value.GetString()!;
-                _encodings[machine.Name] = new Known(machine.Value.GetProperty("version").GetInt32(), hash, orders);
+                uint group = machine.Value.TryGetProperty("group", out JsonElement id) ? id.GetUInt32() : 0;
+                _encodings[machine.Name] = new Known(machine.Value.GetProperty("version").GetInt32(), hash, orders, group);
             }
         }
         catch (Exception error) when (error is JsonException or FormatException or KeyNotFoundException or InvalidOperationException
@@ -137,5 +158,6 @@ internal sealed class EncodingFile
     /// <param name="Version">Its version.</param>
     /// <param name="Hash">The hash of the whole encoding.</param>
     /// <param name="Orders">The order of the members of each type.</param>
-    private sealed record Known(int Version, ulong Hash, SortedDictionary<string, string> Orders);
+    /// <param name="NewestGroup">The highest id of its groups; 0 in the files of earlier releases.</param>
+    private sealed record Known(int Version, ulong Hash, SortedDictionary<string, string> Orders, uint NewestGroup);
 }

@@ -40,7 +40,27 @@ public sealed class RetirementTests
         AssertTotal(cluster, TestCluster.Machine, 1);
     }
 
-    /// <summary>At a restart, one shard may still open the group while another applies its retirement.</summary>
+    [Fact]
+    public void The_successor_of_a_retired_machine_may_order_its_members_anew_and_is_held_to_that_order()
+    {
+        MachineRegistration other = new(TestCluster.Machine, StateMachineDefinition.Of<AddedTally>());
+        MachineRegistration before = new(Added, StateMachineDefinition.Of<ShapedTally<NetAndTax>>());
+        MachineRegistration after = new(Added, StateMachineDefinition.Of<ShapedTally<TaxAndNet>>());
+        TestCluster cluster = TestCluster.Formed(3, machines: [other, before]);
+        Add(cluster, Added);
+        Deploy(cluster, other);
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+
+        Deploy(cluster, other, after);
+
+        cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group(Added) is { HaltReason: null, LeaderName: not null }));
+        AssertTotal(cluster, Added, 0);
+        cluster.RunFor(1_000);
+        Replace(cluster, cluster.Nodes[0], other, before);
+        cluster.RunFor(1_000);
+        Assert.Contains("was written as (Tax, Net)", cluster.Nodes[0].Group(Added)!.HaltReason, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void The_quarantine_of_a_retired_machine_does_not_prevent_a_forced_recovery()
     {
@@ -61,6 +81,7 @@ public sealed class RetirementTests
         Assert.Throws<StorageFailedException>(() => ForcedRecovery.Open(node.Disk, "/data", _ => node.Store));
     }
 
+    /// <summary>At a restart, one shard may still open the group while another applies its retirement.</summary>
     [Fact]
     public void A_group_that_opens_after_its_retirement_does_not_run()
     {

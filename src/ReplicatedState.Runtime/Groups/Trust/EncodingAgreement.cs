@@ -40,6 +40,9 @@ internal sealed class EncodingAgreement(
     {
         if (manifest is not { EncodingHash: not 0 })
             return;
+        handshake.Encodings.ForgetRetired(
+            manifest.Name,
+            view.State.Groups.Values.Where(other => other.Machine == group.Machine).Append(group).Min(static other => other.Id.Value));
         if (handshake.Encodings.WhyMisread(manifest) is { } misread)
         {
             // No other member can change this result, so none is asked.
@@ -151,10 +154,10 @@ internal sealed class EncodingAgreement(
 
     private void Run(List<(RaftId Node, MachineVersion Machine)> differing)
     {
-        if (!_own.IsEstablished)
+        if (!_own.IsEstablished || handshake.Encodings.NewestGroupOf(_own.Name) < group.Id.Value)
         {
             _own = _own with { IsEstablished = true };
-            handshake.Encodings.Learn(manifest!);
+            handshake.Encodings.Learn(manifest!, group.Id);
             Tell();
         }
 
