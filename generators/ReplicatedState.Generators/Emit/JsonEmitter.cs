@@ -127,8 +127,10 @@ internal static class JsonEmitter
     {
         if (member.Role == MemberRole.Hole)
             return $"{Member}.Hole";
-        string? write = (member.DefaultValue ?? member.Initializer) is { } value ? WriteDefault(member.Type, member.TypeName, value, codecs)
-            : member.HasInitializer && type.IsCreatable ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))
+        string? known = member.IsSetByConstructor ? null : member.DefaultValue ?? member.Initializer;
+        string? write = known is not null ? WriteDefault(member.Type, member.TypeName, known, codecs)
+            : (member.HasInitializer || member.IsSetByConstructor) && type.IsCreatable
+                ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))
             : null;
         return NewMember(
             type.IsNamed ? member.Key : member.Name,

@@ -132,6 +132,9 @@ internal sealed record MemberModel(
     /// <summary>Whether its declaration gives it a value in every new object, so that JSON may omit it.</summary>
     public bool HasInitializer { get; init; }
 
+    /// <summary>Whether a constructor gives this init-only member its value, so that JSON must not assume zero.</summary>
+    public bool IsSetByConstructor { get; init; }
+
     /// <summary>Whether each replica may compute that value for a command that lacks it. Set only where JSON has no other way.</summary>
     public bool IsRepeatable { get; init; }
 

@@ -230,6 +230,8 @@ internal static class ObjectParser
                 ? "!"
                 : "",
             Initializer = text,
+            IsSetByConstructor = parameter is null && initializer is null && IsOptional(slot)
+                && (slot.DeclaringSyntaxReferences[0].GetSyntax() is ParameterSyntax || MemberInitializer.IsSetByCode(slot, constructor)),
         };
     }
 

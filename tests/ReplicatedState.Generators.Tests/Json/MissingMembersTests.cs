@@ -40,6 +40,7 @@ public sealed class MissingMembersTests
 
     [Theory]
     [InlineData("record R(int A, string B = \"b\", int? C = null, int D = 4)", """{"a": 1}""", "94 01 A162 C0 04")]
+    [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
     [InlineData("record R(int? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -129,6 +130,12 @@ public sealed class MissingMembersTests
     [Theory]
     [InlineData("record R(int A, int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("record R(string A)", "{}", "lacks 'a', text")]
+    [InlineData(
+        "record R(int A) : S(5); public record S(int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData(
+        "class R { public R(int a) { A = a; B = 5; } public int A { get; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("class R { public int A { get; set; } }", "{}", "lacks 'a', a whole number from -2147483648 to 2147483647")]
     [InlineData("class R { public required string A { get; init; } }", "{}", "lacks 'a', text")]
     [InlineData(
