@@ -85,10 +85,16 @@ internal static class CompatibilityRules
         helpLinkUri: HelpLinks.Base + "RSM3013.md",
         customTags: WellKnownDiagnosticTags.CompilationEnd);
 
+    public static readonly DiagnosticDescriptor VersionChanged = Create(
+        "RSM3014",
+        "A released declaration must keep its versions",
+        "The versions of {0} changed: {1}; logs, snapshots and older binaries have the released ones, so undo it",
+        DiagnosticSeverity.Warning);
+
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
     [
         NotInContract, Removed, Reused, ArgumentsChanged, KindChanged, NameChanged, KeyMoved, EnumRenumbered, StateRetyped, ShapeChanged,
-        InvalidLine, NeedsVersion, MachineMissing,
+        InvalidLine, NeedsVersion, MachineMissing, VersionChanged,
     ];
 
     private const string Category = "ReplicatedState.Compatibility";

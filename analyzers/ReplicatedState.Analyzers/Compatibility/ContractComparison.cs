@@ -26,7 +26,12 @@ internal static class ContractComparison
             _ => null,
         };
         if (change is null)
-            return null;
+        {
+            return VersionChange(now, released, releasedVersion) is { } moved
+                ? new ContractBreak(CompatibilityRules.VersionChanged, moved)
+                : null;
+        }
+
         DiagnosticDescriptor rule = now.Kind switch
         {
             ContractKind.State => CompatibilityRules.StateRetyped,
@@ -71,6 +76,23 @@ internal static class ContractComparison
         }
 
         return now.Type == released.Type ? null : $"its result was of type {released.Type}";
+    }
+
+    /// <summary>A change of what a released version contains, or null. Queries aren't logged, so their versions may change.</summary>
+    private static string? VersionChange(ContractEntry now, ContractEntry released, int releasedVersion)
+    {
+        if (now.Kind is not (ContractKind.Command or ContractKind.Event or ContractKind.State))
+            return null;
+        if (now.Since != released.Since)
+            return $"Since was {released.Since}, and now is {now.Since}";
+        if (now.Until != released.Until && released.Until is { } until)
+            return $"Until was {until}";
+        if (now.Until != released.Until && now.Until <= releasedVersion)
+            return $"Until must be above the released version {releasedVersion}";
+        return released.Parts.Select(Parameter.Parse)
+            .Zip(now.Parts.Select(Parameter.Parse), static (old, parameter) => old.Since == parameter.Since ? null
+                : $"the parameter '{old.Name}' had {(old.Since == 0 ? "no [Since]" : $"[Since({old.Since})]")}")
+            .FirstOrDefault(static change => change is not null);
     }
 
     private static string? NumberChange(ContractEntry now, ContractEntry released)

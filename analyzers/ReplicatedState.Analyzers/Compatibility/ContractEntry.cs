@@ -27,6 +27,7 @@ internal enum ContractKind
 /// <param name="Parts">Parameters, members of an enumeration or object, or cases of a union, in their order.</param>
 /// <param name="Type">The result of a call, or the type of an event or state member.</param>
 /// <param name="Since">The machine version that added it. For a machine: its version.</param>
+/// <param name="Until">The machine version that dropped a state member; null if none has.</param>
 internal sealed record ContractEntry(
     string Line,
     bool IsRetired,
@@ -36,7 +37,8 @@ internal sealed record ContractEntry(
     string Name,
     EquatableArray<string> Parts,
     string Type,
-    int Since)
+    int Since,
+    int? Until)
 {
     public bool IsCall => Kind is ContractKind.Command or ContractKind.Query;
 

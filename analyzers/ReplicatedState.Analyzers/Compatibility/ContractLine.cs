@@ -31,7 +31,7 @@ internal static class ContractLine
     private static readonly Regex Call = new(
         $@"^{Id} (?<name>[^(]+)\((?<parts>.*)\) -> (?<type>.+?)( since (?<since>\d{{1,9}}))?$", RegexOptions.CultureInvariant);
     private static readonly Regex State = new(
-        $@"^{Id} (?<name>.+?): (?<type>.+?)( since (?<since>\d{{1,9}}))?( until \d{{1,9}})?$", RegexOptions.CultureInvariant);
+        $@"^{Id} (?<name>.+?): (?<type>.+?)( since (?<since>\d{{1,9}}))?( until (?<until>\d{{1,9}}))?$", RegexOptions.CultureInvariant);
     private static readonly Regex Shape = new(@"^(?<key>(?<name>.+?)) \{ (?<parts>.*?) ?\}$", RegexOptions.CultureInvariant);
     private static readonly Regex Removed = new($@"^{Id} (?<name>[^(]+?)(\(.*|: .*)?$", RegexOptions.CultureInvariant);
 
@@ -67,8 +67,11 @@ internal static class ContractLine
             match.Groups["name"].Value,
             Split(match.Groups["parts"].Value).ToEquatableArray(),
             match.Groups["type"].Value,
-            match.Groups["since"].Success ? int.Parse(match.Groups["since"].Value, CultureInfo.InvariantCulture) : 1);
+            Version(match.Groups["since"]) ?? 1,
+            Version(match.Groups["until"]));
     }
+
+    private static int? Version(Group written) => written.Success ? int.Parse(written.Value, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Splits a list at its commas, except for those within types and default values.</summary>
     private static IEnumerable<string> Split(string list)

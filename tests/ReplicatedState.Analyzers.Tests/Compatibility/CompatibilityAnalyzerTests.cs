@@ -97,6 +97,11 @@ public sealed class CompatibilityAnalyzerTests
         "[Command(Id = 9)] public int Sell(string name, long price)",
         "[Command(Id = 9)] public long Sell(string name, long price)",
         "its result was of type int")]
+    [InlineData("RSM3014", "[State(7)]", "[State(7, Since = 2)]", "Since was 1, and now is 2")]
+    [InlineData("RSM3014", "[State(7)]", "[State(7, Until = 2)]", "Until must be above the released version 2")]
+    [InlineData("RSM3014", "Id = 4, Since = 2", "Id = 4", "Since was 2, and now is 1")]
+    [InlineData("RSM3014", "[Command(Id = 9)]", "[Command(Id = 9, Since = 2)]", "Since was 1, and now is 2")]
+    [InlineData("RSM3014", "[Since(2)] string?", "string?", "the parameter 'note' had [Since(2)]")]
     [InlineData("RSM3004", "int count = 1", "int count = 2", "the parameter 'count' had the default value 1, which older log entries use")]
     [InlineData(
         "RSM3004",
