@@ -36,8 +36,7 @@ internal enum HashKind : byte
 /// <param name="Kind">What was found.</param>
 /// <param name="Hash">The hash that was compared.</param>
 /// <param name="At">
-/// The index, and the right hash there; for <see cref="VerdictKind.Doubt"/> and <see cref="VerdictKind.NoMajority"/> the leader's hash,
-/// or for the latter 0 if the leader has forgotten it.
+/// The index, and the right hash there; for <see cref="VerdictKind.Doubt"/> and <see cref="VerdictKind.NoMajority"/> the leader's hash.
 /// </param>
 internal readonly record struct Verdict(GroupId Group, ulong Term, VerdictKind Kind, HashKind Hash, HashCheckpoint At) : IFrameBody
 {

@@ -89,7 +89,7 @@ public sealed class StandoffTests : IDisposable
         DivergingTally.Divergence = 1;
         Add(cluster, 1);
         Array.ForEach(wrong, static node => node.Actors.Release());
-        cluster.RunUntil(() => wrong.All(node => node.Group()!.SnapshotsInstalled >= 1 && node.Group()!.Applied == leader.Group()!.Applied));
+        cluster.RunUntil(() => wrong.All(node => node.Group() is { SnapshotsInstalled: > 0 } it && it.Applied == leader.Group()!.Applied));
         DivergingTally.Divergence = 0;
 
         AssertEnds(cluster);
@@ -226,8 +226,10 @@ public sealed class StandoffTests : IDisposable
         Assert.Equal(term, leader.Group()!.Term);
     }
 
-    [Fact]
-    public void A_difference_goes_to_the_operator_although_the_leader_has_forgotten_its_hash_there()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_difference_gets_its_verdict_although_many_entries_were_applied_during_the_doubt(bool isThirdStranded)
     {
         TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, TestCluster.Raft with { TrailingLogs = 0 });
         TestNode leader = cluster.Leader;
@@ -236,14 +238,40 @@ public sealed class StandoffTests : IDisposable
         TestCall first = leader.Command(Tally.Add("a", 1));
         cluster.RunUntil(() => first.IsComplete && diverging.Group()!.Applied >= first.Index);
         DivergingTally.Divergence = 0;
-        leader.Carry(GroupOperationKind.Snapshot);
+        if (isThirdStranded)
+            leader.Carry(GroupOperationKind.Snapshot);
         cluster.Network.TransmissionUs = static (lane, _) => lane == Lane.Bulk ? 150_000 : 0;
         Add(cluster, 100);
         cluster.RunUntil(() => leader.Group()!.Applied >= first.Index + 100);
 
         third.Start();
 
-        cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
+        if (isThirdStranded)
+        {
+            cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
+            Keep(leader);
+        }
+
+        AssertEnds(cluster);
+        Assert.Equal((0, 1), (leader.Group()!.SnapshotsInstalled, diverging.Group()!.SnapshotsInstalled));
+    }
+
+    [Fact]
+    public void A_voter_that_restarts_and_replays_to_the_leaders_hash_is_not_quarantined_for_its_earlier_one()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        TestNode leader = cluster.Leader;
+        KillThird(cluster, diverging);
+        Diverge(cluster);
+        cluster.RunUntil(() => leader.Group()!.Quarantine is not null);
+        diverging.Kill();
+        diverging.Start();
+        cluster.RunUntil(() => leader.Group()!.Quarantine is null);
+
+        Add(cluster, 100);
+        cluster.RunFor(2_000);
+
+        Assert.Equal(0, diverging.Group()!.Activity.Quarantines);
     }
 
     [Theory]

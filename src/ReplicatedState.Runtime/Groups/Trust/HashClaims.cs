@@ -12,6 +12,7 @@ internal sealed class HashClaims
 {
     private const int DifferingMax = 8;
     private readonly List<HashCheckpoint> _differing = [];
+    private readonly Dictionary<ulong, UInt128> _leadersHashes = [];
     private HashCheckpoint _waiting;
     private long _since = long.MinValue;
 
@@ -20,6 +21,9 @@ internal sealed class HashClaims
 
     /// <summary>The member's latest hashes that differ from the leader's at the same index, in the order of their arrival.</summary>
     public ReadOnlySpan<HashCheckpoint> Differing => CollectionsMarshal.AsSpan(_differing);
+
+    /// <summary>The leader's hash at the index of a differing one. Its machine may have forgotten it when the verdict comes.</summary>
+    public UInt128 LeadersHashAt(ulong index) => _leadersHashes[index];
 
     /// <summary>Takes a hash that arrived with the answer to a message. The time is when the leader sent that message.</summary>
     public void Take(in HashCheckpoint claim, long answersSentAtMs)
@@ -41,22 +45,9 @@ internal sealed class HashClaims
         if (own(claim.Index) is not { } right)
             return;
         if (right == claim.Hash)
-        {
-            if (claim.Index > Equal.Index)
-                Equal = claim;
-            return;
-        }
-
-        AddDiffering(claim);
-    }
-
-    private void AddDiffering(HashCheckpoint claim)
-    {
-        if (_differing.Exists(known => known.Index == claim.Index))
-            return;
-        if (_differing.Count == DifferingMax)
-            _differing.RemoveAt(0);
-        _differing.Add(claim);
+            AddEqual(claim);
+        else
+            AddDiffering(claim, right);
     }
 
     /// <summary>
@@ -67,6 +58,35 @@ internal sealed class HashClaims
         _since = nowMs;
         _waiting = default;
         _differing.Clear();
+        _leadersHashes.Clear();
         Equal = default;
+    }
+
+    private void AddEqual(HashCheckpoint claim)
+    {
+        if (claim.Index > Equal.Index)
+            Equal = claim;
+
+        // Differences up to here are of a state from before a restart.
+        for (int at = _differing.Count - 1; at >= 0; at--)
+        {
+            if (_differing[at].Index <= claim.Index)
+                RemoveDiffering(at);
+        }
+    }
+
+    private void AddDiffering(HashCheckpoint claim, UInt128 leadersHash)
+    {
+        if (!_leadersHashes.TryAdd(claim.Index, leadersHash))
+            return;
+        if (_differing.Count == DifferingMax)
+            RemoveDiffering(0);
+        _differing.Add(claim);
+    }
+
+    private void RemoveDiffering(int at)
+    {
+        _leadersHashes.Remove(_differing[at].Index);
+        _differing.RemoveAt(at);
     }
 }

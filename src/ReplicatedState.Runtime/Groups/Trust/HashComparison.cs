@@ -30,6 +30,10 @@ internal sealed class HashComparison(RaftId self)
     /// <summary>Whether a member has a hash that differs.</summary>
     public bool Differs(RaftId member) => _members.TryGetValue(member, out HashClaims? claims) && claims.Differing.Length > 0;
 
+    /// <summary>The leader's hash where a judgement has found a difference.</summary>
+    public HashCheckpoint LeadersHashFor(in Judgement judgement) =>
+        judgement.Differs with { Hash = Of(judgement.Member).LeadersHashAt(judgement.Differs.Index) };
+
     /// <summary>Compares the members' waiting hashes with the leader's own.</summary>
     public void Compare(Func<ulong, UInt128?> own, ulong applied)
     {

@@ -192,13 +192,10 @@ internal sealed class LeaderComparison(
     private void ActOn(in Judgement judgement, HashKind hash, Configuration members, long nowMs)
     {
         ReplicaStanding standing = reports.StandingOf(judgement.Member);
-
-        // This leader may have forgotten its hash there. Only the verdict of no majority holds without it.
-        UInt128? ownHash = own.At(hash, judgement.Differs.Index);
-        if (standing == ReplicaStanding.Quarantined || (ownHash is null && judgement.Kind != JudgementKind.NoMajority))
+        if (standing == ReplicaStanding.Quarantined)
             return;
         var verdict = new Verdict(
-            group.Id, core.Status.HardState.Term, VerdictKind.Minority, hash, judgement.Differs with { Hash = ownHash ?? 0 });
+            group.Id, core.Status.HardState.Term, VerdictKind.Minority, hash, ComparisonOf(hash).LeadersHashFor(judgement));
         switch (judgement.Kind)
         {
             case JudgementKind.MemberInMinority:
