@@ -78,13 +78,11 @@ internal sealed class EncodingFile
     }
 
     /// <summary>Forgets a machine that ran only in groups before its oldest one. Ids aren't reused, so those were retired.</summary>
-    public void ForgetRetired(string machine, uint oldestGroup)
+    /// <returns>Whether there was one to forget.</returns>
+    public bool ForgetRetired(string machine, uint oldestGroup)
     {
         lock (_gate)
-        {
-            if (NewestGroupOf(machine) is > 0 and var newest && newest < oldestGroup)
-                _encodings.Remove(machine);
-        }
+            return NewestGroupOf(machine) is > 0 and var newest && newest < oldestGroup && _encodings.Remove(machine);
     }
 
     /// <summary>

@@ -40,9 +40,9 @@ internal sealed class EncodingAgreement(
     {
         if (manifest is not { EncodingHash: not 0 })
             return;
-        handshake.Encodings.ForgetRetired(
-            manifest.Name,
-            view.State.Groups.Values.Where(other => other.Machine == group.Machine).Append(group).Min(static other => other.Id.Value));
+        uint oldest = view.State.Groups.Values.Where(other => other.Machine == group.Machine).Append(group).Min(static one => one.Id.Value);
+        if (handshake.Encodings.ForgetRetired(manifest.Name, oldest))
+            Tell();
         if (handshake.Encodings.WhyMisread(manifest) is { } misread)
         {
             // No other member can change this result, so none is asked.
