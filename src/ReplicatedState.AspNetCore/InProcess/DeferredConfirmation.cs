@@ -38,6 +38,14 @@ internal sealed class DeferredConfirmation(Action<GroupReplica, QueryBarrier> co
         (GroupReplica replica, QueryBarrier barrier) = (_replica!, _waiting!);
         _replica = null;
         Volatile.Write(ref _waiting, null);
-        confirm(replica, barrier);
+        try
+        {
+            confirm(replica, barrier);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The mailbox couldn't grow. On a thread of the pool, that would end the process.
+            replica.Parts.Completions.Refuse(barrier, ReplyStatus.Overloaded, "The process has no memory for the query.");
+        }
     }
 }

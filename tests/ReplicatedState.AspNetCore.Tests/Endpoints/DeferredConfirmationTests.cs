@@ -52,17 +52,27 @@ public sealed class DeferredConfirmationTests : IAsyncLifetime
         Assert.Equal(barriers.Length, confirmed.Count(one => one.Replica == _replica));
     }
 
+    [Fact]
+    public async Task A_barrier_for_which_the_pool_finds_no_memory_is_refused()
+    {
+        var barrier = new EmptyBarrier();
+
+        new DeferredConfirmation(static (_, _) => throw new InsufficientMemoryException(), static () => 0).Confirm(_replica, barrier);
+
+        Assert.Equal(ReplyStatus.Overloaded, await barrier.Status.Task.WaitAsync(Eventually.Patience));
+    }
+
     private static Task OutsideThePoolAsync(Action action) =>
         Task.Factory.StartNew(action, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     private sealed class EmptyBarrier : QueryBarrier
     {
+        public TaskCompletionSource<ReplyStatus> Status { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public override void Close()
         {
         }
 
-        public override void Complete(in NodeReply reply)
-        {
-        }
+        public override void Complete(in NodeReply reply) => Status.SetResult(reply.Status);
     }
 }
