@@ -127,7 +127,7 @@ internal static class JsonEmitter
     {
         if (member.Role == MemberRole.Hole)
             return $"{Member}.Hole";
-        string? known = member.IsSetByConstructor ? null : member.DefaultValue ?? member.Initializer;
+        string? known = member.IsSetByConstructor ? member.Initializer : member.DefaultValue ?? member.Initializer;
         string? write = known is not null ? WriteDefault(member.Type, member.TypeName, known, codecs)
             : (member.HasInitializer || member.IsSetByConstructor) && type.IsCreatable
                 ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))

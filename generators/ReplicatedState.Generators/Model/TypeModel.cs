@@ -144,7 +144,8 @@ internal sealed record MemberModel(
     public string NullForgiving { get; init; } = "";
 
     /// <summary>
-    /// The initializer if it has the same meaning in any context, such as a literal or an empty collection; otherwise null.
+    /// The initializer if it has the same meaning in any context, such as a literal or an empty collection; otherwise null. The default of
+    /// a base record's parameter that isn't passed counts too.
     /// </summary>
     public string? Initializer { get; init; }
 }

@@ -220,6 +220,8 @@ internal static class ObjectParser
         string? defaultValue = parameter is not null ? DefaultValue.Of(parameter)
             : IsOptional(slot) && initializer is null && !isFollowedByCode && (use.IsNullable || type.IsValueType) ? "default"
             : IsOptional(slot) ? text : null;
+        bool isConstructed = parameter is null && initializer is null && IsOptional(slot)
+            && ConstructedValue.IsSet(slot, constructor, out text);
         return new MemberModel(
             slot.Name, use, type.ToDeclaredName(), role.Value, parameter?.Ordinal ?? -1, defaultValue, IsRequired: isRequired)
         {
@@ -230,8 +232,7 @@ internal static class ObjectParser
                 ? "!"
                 : "",
             Initializer = text,
-            IsSetByConstructor = parameter is null && initializer is null && IsOptional(slot)
-                && (slot.DeclaringSyntaxReferences[0].GetSyntax() is ParameterSyntax || MemberInitializer.IsSetByCode(slot, constructor)),
+            IsSetByConstructor = isConstructed,
         };
     }
 

@@ -40,6 +40,13 @@ public sealed class MissingMembersTests
 
     [Theory]
     [InlineData("record R(int A, string B = \"b\", int? C = null, int D = 4)", """{"a": 1}""", "94 01 A162 C0 04")]
+    [InlineData("record R(int A) : S; public record S(int B = 0, int C = 4)", """{"a": 1}""", "93 01 00 04")]
+    [InlineData("record R(int A) : S(1); public record S(int B, int C = 4)", """{"a": 1, "b": 2}""", "93 01 02 04")]
+    [InlineData(
+        "class R : S { public R(int a) { A = a; } public int A { get; } } "
+        + "public class S { public S() { } public S(int b) { B = b; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "92 00 01")]
     [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
