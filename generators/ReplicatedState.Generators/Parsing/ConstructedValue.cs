@@ -9,21 +9,19 @@ namespace ReplicatedState.Generators.Parsing;
 /// <summary>Finds what a constructor gives a member that is neither one of its parameters nor has an initializer.</summary>
 internal static class ConstructedValue
 {
-    /// <summary>Whether the constructor sets the member, so that JSON must not assume zero.</summary>
+    /// <summary>Whether the constructor may set the member, so that JSON must not assume zero.</summary>
     /// <param name="member">A member that is declared in source.</param>
     /// <param name="constructor">The constructor that decoding calls.</param>
     /// <param name="text">The value, if it is the default of a base record's parameter; otherwise null.</param>
     public static bool IsSet(ISymbol member, IMethodSymbol constructor, out string? text)
     {
         text = null;
+        List<Call> calls = CallsFrom(constructor);
+        if (calls.Exists(call => MemberInitializer.IsSetByOwnCode(member, call.Target)))
+            return true;
         if (PositionalParameterOf(member) is not { } parameter)
-        {
-            return MemberInitializer.IsSetByOwnCode(member, constructor)
-                || member.ContainingType.InstanceConstructors.All(other => MemberInitializer.IsSetByOwnCode(member, other));
-        }
-
-        if (HeirOf(member.ContainingType, constructor.ContainingType) is { } heir
-            && !BaseArguments(heir).Any(arguments => Passes(arguments, parameter)))
+            return false;
+        if (!calls.Exists(call => call.Passes(parameter)))
             text = DefaultValue.Of(parameter);
         return true;
     }
@@ -35,28 +33,39 @@ internal static class ConstructedValue
                 .FirstOrDefault(parameter => parameter.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() == syntax))
             : null;
 
-    /// <summary>The class that derives directly from a parent, on the way to a type.</summary>
-    private static INamedTypeSymbol? HeirOf(INamedTypeSymbol parent, INamedTypeSymbol? type)
+    /// <summary>A constructor and those that it may call. Overloads are told apart only by their number of parameters.</summary>
+    private static List<Call> CallsFrom(IMethodSymbol constructor)
     {
-        while (type is not null && !SymbolEqualityComparer.Default.Equals(type.BaseType, parent))
-            type = type.BaseType;
-        return type;
+        List<Call> calls = [new(constructor, default)];
+        var followed = new HashSet<IMethodSymbol>(SymbolEqualityComparer.Default);
+        for (int i = 0; i < calls.Count; i++)
+        {
+            if (followed.Add(calls[i].Target))
+                calls.AddRange(CallsOf(calls[i].Target).Where(static call => call.Fits));
+        }
+
+        return calls;
     }
 
-    private static IEnumerable<ArgumentListSyntax> BaseArguments(INamedTypeSymbol type) => type.InstanceConstructors
-        .SelectMany(static constructor => constructor.DeclaringSyntaxReferences)
-        .Select(static reference => reference.GetSyntax() switch
-        {
-            TypeDeclarationSyntax primary => (primary.BaseList?.Types.FirstOrDefault() as PrimaryConstructorBaseTypeSyntax)?.ArgumentList,
-            ConstructorDeclarationSyntax { Initializer: { } call } when call.IsKind(SyntaxKind.BaseConstructorInitializer) =>
-                call.ArgumentList,
-            _ => null,
-        })
-        .OfType<ArgumentListSyntax>();
+    private static IEnumerable<Call> CallsOf(IMethodSymbol constructor)
+    {
+        SyntaxNode? syntax = constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
+        ConstructorInitializerSyntax? initializer = (syntax as ConstructorDeclarationSyntax)?.Initializer;
+        ArgumentListSyntax? list = initializer?.ArgumentList
+            ?? ((syntax as TypeDeclarationSyntax)?.BaseList?.Types.FirstOrDefault() as PrimaryConstructorBaseTypeSyntax)?.ArgumentList;
+        INamedTypeSymbol? called =
+            initializer.IsKind(SyntaxKind.ThisConstructorInitializer) ? constructor.ContainingType : constructor.ContainingType.BaseType;
+        return called?.InstanceConstructors.Select(target => new Call(target, list?.Arguments ?? default)) ?? [];
+    }
 
-    private static bool Passes(ArgumentListSyntax list, IParameterSymbol parameter) => list.Arguments
-        .Where((argument, at) => argument.NameColon is { Name.Identifier.ValueText: var name }
-            ? name == parameter.Name
-            : at == parameter.Ordinal)
-        .Any();
+    private sealed record Call(IMethodSymbol Target, SeparatedSyntaxList<ArgumentSyntax> Arguments)
+    {
+        public bool Fits => Arguments.Count >= Target.Parameters.Count(static parameter => !parameter.IsOptional && !parameter.IsParams)
+            && (Arguments.Count <= Target.Parameters.Length || Target.Parameters.Any(static parameter => parameter.IsParams));
+
+        public bool Passes(IParameterSymbol parameter) => SymbolEqualityComparer.Default.Equals(Target, parameter.ContainingSymbol)
+            && Arguments.Where((argument, at) => argument.NameColon is { Name.Identifier.ValueText: var name }
+                ? name == parameter.Name
+                : at == parameter.Ordinal).Any();
+    }
 }

@@ -35,7 +35,7 @@ internal static class MemberInitializer
     /// <summary>Whether the body of a constructor sets a member.</summary>
     public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) => Bodies(constructor).Any(body => Sets(body, member));
 
-    /// <summary>The same without the base classes, which have constructors that aren't called.</summary>
+    /// <summary>The same without the constructors of base classes.</summary>
     public static bool IsSetByOwnCode(ISymbol member, IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences
         .Any(reference => reference.GetSyntax() is ConstructorDeclarationSyntax body && Sets(body, member));
 

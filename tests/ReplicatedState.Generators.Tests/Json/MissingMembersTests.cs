@@ -47,6 +47,8 @@ public sealed class MissingMembersTests
         + "public class S { public S() { } public S(int b) { B = b; } public int B { get; init; } }",
         """{"a": 1}""",
         "92 00 01")]
+    [InlineData("record R : S { public R() { B = 9; } } public record S(int B = 4)", "{}", "91 09")]
+    [InlineData("record R() : S; public record S(int B = 1) { public S() : this(7) { } }", "{}", "91 07")]
     [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -137,6 +139,19 @@ public sealed class MissingMembersTests
     [Theory]
     [InlineData("record R(int A, int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("record R(string A)", "{}", "lacks 'a', text")]
+    [InlineData(
+        "record R(int A) : S; public record S { public S() { B = 5; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData(
+        "class R : S { public R(int a) { A = a; } public int A { get; } } "
+        + "public class S { public S() : this(5) { } public S(int b) { B = b; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData(
+        "record R(int A) : S(\"x\"); public record S(int C = 1, int B = 4) { public S(string s) : this(7, 9) { } }",
+        """{"a": 1, "c": 2}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
         "record R(int A) : S(5); public record S(int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
