@@ -9,22 +9,41 @@ namespace ReplicatedState.Generators.Parsing;
 /// <summary>Finds what a constructor gives a member that is neither one of its parameters nor has an initializer.</summary>
 internal static class ConstructedValue
 {
-    /// <summary>Whether the constructor may set the member, so that JSON must not assume zero.</summary>
+    /// <summary>Whether the constructor may give the member another value than zero.</summary>
     /// <param name="member">A member that is declared in source.</param>
     /// <param name="constructor">The constructor that decoding calls.</param>
     /// <param name="text">The value, if it is the default of a base record's parameter; otherwise null.</param>
     public static bool IsSet(ISymbol member, IMethodSymbol constructor, out string? text)
     {
         text = null;
-        List<Call> calls = CallsFrom(constructor);
-        if (calls.Exists(call => MemberInitializer.IsSetByOwnCode(member, call.Target)))
-            return true;
-        if (PositionalParameterOf(member) is not { } parameter)
-            return false;
-        if (!calls.Exists(call => call.Passes(parameter)))
-            text = DefaultValue.Of(parameter);
+        IParameterSymbol? parameter = PositionalParameterOf(member);
+        ExpressionSyntax[] values =
+            [.. CallsFrom(constructor).SelectMany(call => AssignedBy(call.Target, member).Concat(call.ArgumentsFor(parameter)))];
+        if (values.Length > 0 || parameter is null)
+            return !values.All(IsZero);
+        text = DefaultValue.Of(parameter);
         return true;
     }
+
+    private static bool IsZero(ExpressionSyntax value) => value is DefaultExpressionSyntax
+        || value.Kind() is SyntaxKind.DefaultLiteralExpression or SyntaxKind.NullLiteralExpression or SyntaxKind.FalseLiteralExpression
+        || value is LiteralExpressionSyntax { Token.Value: 0 };
+
+    /// <summary>Assignments in an initializer concern another object.</summary>
+    private static IEnumerable<ExpressionSyntax> AssignedBy(IMethodSymbol constructor, ISymbol member) => constructor
+        .DeclaringSyntaxReferences
+        .Select(static reference => reference.GetSyntax())
+        .OfType<ConstructorDeclarationSyntax>()
+        .SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+        .Where(assignment => assignment.Parent is not InitializerExpressionSyntax && Names(assignment.Left, member))
+        .Select(static assignment => assignment.Right);
+
+    private static bool Names(ExpressionSyntax target, ISymbol member) => target switch
+    {
+        TupleExpressionSyntax tuple => tuple.Arguments.Any(argument => Names(argument.Expression, member)),
+        MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access => Names(access.Name, member),
+        _ => target is IdentifierNameSyntax name && name.Identifier.ValueText == member.Name,
+    };
 
     private static IParameterSymbol? PositionalParameterOf(ISymbol member) =>
         member.DeclaringSyntaxReferences[0].GetSyntax() is ParameterSyntax syntax
@@ -63,9 +82,13 @@ internal static class ConstructedValue
         public bool Fits => Arguments.Count >= Target.Parameters.Count(static parameter => !parameter.IsOptional && !parameter.IsParams)
             && (Arguments.Count <= Target.Parameters.Length || Target.Parameters.Any(static parameter => parameter.IsParams));
 
-        public bool Passes(IParameterSymbol parameter) => SymbolEqualityComparer.Default.Equals(Target, parameter.ContainingSymbol)
-            && Arguments.Where((argument, at) => argument.NameColon is { Name.Identifier.ValueText: var name }
-                ? name == parameter.Name
-                : at == parameter.Ordinal).Any();
+        public IEnumerable<ExpressionSyntax> ArgumentsFor(IParameterSymbol? parameter) =>
+            parameter is not null && SymbolEqualityComparer.Default.Equals(Target, parameter.ContainingSymbol)
+                ? Arguments
+                    .Where((argument, at) => argument.NameColon is { Name.Identifier.ValueText: var name }
+                        ? name == parameter.Name
+                        : at == parameter.Ordinal)
+                    .Select(static argument => argument.Expression)
+                : [];
     }
 }

@@ -33,11 +33,12 @@ internal static class MemberInitializer
     public static bool IsFollowedByCode(IMethodSymbol constructor) => Bodies(constructor).Any();
 
     /// <summary>Whether the body of a constructor sets a member.</summary>
-    public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) => Bodies(constructor).Any(body => Sets(body, member));
-
-    /// <summary>The same without the constructors of base classes.</summary>
-    public static bool IsSetByOwnCode(ISymbol member, IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences
-        .Any(reference => reference.GetSyntax() is ConstructorDeclarationSyntax body && Sets(body, member));
+    public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) =>
+        Bodies(constructor).SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>()).Any(assignment =>
+            (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
+                ? access.Name
+                : assignment.Left) is IdentifierNameSyntax name
+            && name.Identifier.ValueText == member.Name);
 
     /// <summary>A constructor and those of the base classes, if they have code.</summary>
     public static IEnumerable<ConstructorDeclarationSyntax> Bodies(IMethodSymbol constructor)
@@ -62,11 +63,4 @@ internal static class MemberInitializer
         ImplicitObjectCreationExpressionSyntax { ArgumentList.Arguments.Count: 0, Initializer: null } => "new()",
         _ => null,
     };
-
-    private static bool Sets(ConstructorDeclarationSyntax body, ISymbol member) =>
-        body.DescendantNodes().OfType<AssignmentExpressionSyntax>().Any(assignment =>
-            (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
-                ? access.Name
-                : assignment.Left) is IdentifierNameSyntax name
-            && name.Identifier.ValueText == member.Name);
 }

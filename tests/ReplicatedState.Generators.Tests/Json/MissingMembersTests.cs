@@ -49,6 +49,13 @@ public sealed class MissingMembersTests
         "92 00 01")]
     [InlineData("record R : S { public R() { B = 9; } } public record S(int B = 4)", "{}", "91 09")]
     [InlineData("record R() : S; public record S(int B = 1) { public S() : this(7) { } }", "{}", "91 07")]
+    [InlineData("record R : S { public R() => (A, B) = (8, 9); } public record S(int A = 3, int B = 4)", "{}", "92 08 09")]
+    [InlineData("record R(int A) : S(false); public record S(bool B = true)", """{"a": 1}""", "92 01 C2")]
+    [InlineData(
+        "class R { public R(int a) { A = a; B = 0; _ = new S { B = 5 }; } public int A { get; } public int B { get; init; } } "
+        + "public class S { public int B { get; init; } }",
+        """{"a": 1}""",
+        "92 01 00")]
     [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -139,6 +146,10 @@ public sealed class MissingMembersTests
     [Theory]
     [InlineData("record R(int A, int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("record R(string A)", "{}", "lacks 'a', text")]
+    [InlineData(
+        "class R { public R(int a) => (A, B) = (a, 5); public int A { get; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
         "record R(int A) : S; public record S { public S() { B = 5; } public int B { get; init; } }",
         """{"a": 1}""",
