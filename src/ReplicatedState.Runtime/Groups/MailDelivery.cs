@@ -43,6 +43,9 @@ internal static class MailDelivery
             case ShardMailKind.SnapshotSent:
                 parts.Core.ReportSnapshot(new RaftId(mail.Number), mail.Flag);
                 break;
+            case ShardMailKind.SnapshotLost:
+                parts.Capture.OnFileLost((RaftId)mail.Subject!, mail.Number);
+                break;
             case ShardMailKind.TaskDone:
                 replica.OnTaskDone((MachineTask)mail.Subject!);
                 break;

@@ -39,6 +39,9 @@ internal enum ShardMailKind : byte
     /// <summary>The transfer of a snapshot to another node ended.</summary>
     SnapshotSent,
 
+    /// <summary>The file of a snapshot that another node needs is damaged or missing.</summary>
+    SnapshotLost,
+
     /// <summary>The apply worker has finished a task.</summary>
     TaskDone,
 
@@ -94,7 +97,8 @@ internal readonly struct ShardMail
     public object? Subject { get; private init; }
 
     /// <summary>
-    /// Persisted: the token. SnapshotFlawed: the index. Unreachable, SnapshotSent, Report, Verdict: the node. Activate: the version.
+    /// Persisted: the token. SnapshotFlawed, SnapshotLost: the index. Unreachable, SnapshotSent, Report, Verdict: the node. Activate: the
+    /// version.
     /// </summary>
     public ulong Number { get; private init; }
 
@@ -129,6 +133,9 @@ internal readonly struct ShardMail
 
     public static ShardMail SnapshotSent(GroupReplica replica, RaftId to, bool arrived) =>
         new() { Kind = ShardMailKind.SnapshotSent, Replica = replica, Number = to.Value, Flag = arrived };
+
+    public static ShardMail SnapshotLost(GroupReplica replica, RaftId to, ulong index) =>
+        new() { Kind = ShardMailKind.SnapshotLost, Replica = replica, Number = index, Subject = to };
 
     public static ShardMail TaskDone(GroupReplica replica, MachineTask task) =>
         new() { Kind = ShardMailKind.TaskDone, Replica = replica, Subject = task };

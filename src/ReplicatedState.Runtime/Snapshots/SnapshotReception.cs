@@ -96,7 +96,8 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
 
         SnapshotReceiver receiver = files.Receive(offer.Group, offer.Position, offer.Bytes, offer.Sha256);
-        if (receiver.SizeBytes - receiver.ReceivedBytes > space.FreeBytes - space.LowBytes)
+        long awaited = _incoming.Sum(static other => MissingBytes(other.Receiver));
+        if (MissingBytes(receiver) + awaited > space.FreeBytes - space.LowBytes)
         {
             receiver.Dispose();
             Answer(
@@ -110,6 +111,8 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
 
         Begin(client, from, offer, receiver);
     }
+
+    private static long MissingBytes(SnapshotReceiver receiver) => receiver.SizeBytes - receiver.ReceivedBytes;
 
     private void Begin(ISnapshotClient client, RaftId from, in SnapshotMessage offer, SnapshotReceiver receiver)
     {
@@ -153,6 +156,13 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         if (chunk.Content.Length > incoming.ChunkBytes)
             throw new InvalidSnapshotException(
                 $"A snapshot was announced in chunks of {incoming.ChunkBytes} bytes, and one at {chunk.Bytes} has {chunk.Content.Length}.");
+        if (space.Refusal is { } lowSpace)
+        {
+            Forget(chunk.Group);
+            Answer(from, chunk, SnapshotMessageKind.Refused, 0, lowSpace);
+            return;
+        }
+
         incoming.Receiver.Append(chunk.Bytes, chunk.Content.Span);
         Continue(client, incoming, chunk);
     }

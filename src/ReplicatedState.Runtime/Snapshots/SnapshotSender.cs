@@ -109,9 +109,12 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     private void Start(Request request, long nowMs)
     {
         GroupStatus group = request.Client.Status;
-        if (group.Role != RaftRole.Leader || FindWhole(request, nowMs) is not { } snapshot)
+        bool leads = group.Role == RaftRole.Leader;
+        if (!leads || FindWhole(request, nowMs) is not { } snapshot)
         {
-            // A newer snapshot has replaced this one since the core asked. The core will ask again, for the newer one.
+            // Only the shard knows whether a newer snapshot has replaced this one. The core will ask again in any case.
+            if (leads)
+                request.Client.OnSnapshotLost(request.To, request.Position.Index);
             request.Client.OnSnapshotSent(request.To, arrived: false);
             return;
         }

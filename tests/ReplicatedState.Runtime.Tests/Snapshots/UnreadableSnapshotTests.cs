@@ -8,6 +8,7 @@ namespace ReplicatedState.Runtime.Tests.Snapshots;
 /// <summary>Snapshots that can't be read at a start, because they were written without a check or have been damaged.</summary>
 public sealed class UnreadableSnapshotTests
 {
+    private const string Directory = "/data/snap/1";
     private static readonly RaftOptions Raft = TestCluster.Raft with { SnapshotThreshold = 20, TrailingLogs = 5 };
 
     [Fact]
@@ -101,25 +102,72 @@ public sealed class UnreadableSnapshotTests
         bool IsReplaying() => follower.Log.Count("so the whole log is applied instead") > 0;
     }
 
-    [Fact]
-    public void A_damaged_snapshot_is_replaced_by_the_one_of_the_leader()
+    [Theory]
+    [InlineData(false, "The snapshot is damaged")]
+    [InlineData(true, "is missing")]
+    public void A_damaged_or_missing_snapshot_is_replaced_by_the_one_of_the_leader(bool isDeleted, string reason)
     {
         TestCluster cluster = Formed(3, Raft);
         Fill(cluster);
         cluster.RunUntil(() => cluster.Nodes.All(node => node.Group()!.FirstIndex > 10));
         foreach (TestNode node in cluster.Nodes)
         {
-            string directory = $"/data/snap/{node.Group()!.Group}";
             node.Kill();
-            foreach (string name in node.Disk.ListFiles(directory))
-                node.Disk.FlipBit($"{directory}/{name}", 200, 3);
+            Spoil(node, isDeleted);
             node.Start();
             cluster.RunUntil(() => node.Group()?.HaltReason is not null);
-            Assert.Contains("The snapshot is damaged", node.Group()!.HaltReason, StringComparison.Ordinal);
+            Assert.Contains(reason, node.Group()!.HaltReason, StringComparison.Ordinal);
             cluster.RunUntil(() => cluster.IsSettled && node.Group()!.HaltReason is null);
             Fill(cluster);
             cluster.AssertReplicasBecomeEqual();
         }
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 3)]
+    [InlineData(true, 0)]
+    [InlineData(true, 3)]
+    public void A_leader_writes_its_snapshot_again_if_a_follower_needs_it_and_the_file_is_lost(bool isDeleted, int laterCommands)
+    {
+        TestCluster cluster = Formed(3, Raft);
+        TestNode leader = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        followers[0].Kill();
+        Fill(cluster);
+        cluster.RunFor(1000);
+        leader.Carry(GroupOperationKind.Snapshot);
+        cluster.RunUntil(() => leader.Group()!.SnapshotIndex == leader.Group()!.LastIndex);
+        for (int i = 0; i < laterCommands; i++)
+            Run(cluster, "k");
+        cluster.RunFor(100);
+        Spoil(leader, isDeleted);
+
+        followers[1].Kill();
+        followers[0].Start();
+
+        cluster.RunUntil(() => followers[0].Group()?.SnapshotsInstalled > 0, withinMs: 20_000);
+        Assert.Equal(101 + laterCommands, Run(cluster, "k"));
+        Assert.Equal(1, leader.Log.Count("so it is written again"));
+    }
+
+    [Fact]
+    public void A_node_that_cannot_read_the_snapshots_of_its_leader_keeps_only_the_last_one()
+    {
+        TestCluster cluster = Formed(3, Raft);
+        Run(cluster, Fragile.Unreadable);
+        Fill(cluster);
+        cluster.RunUntil(() => cluster.Nodes.All(node => node.Group()!.FirstIndex > 10));
+        TestNode old = cluster.Nodes.First(static node => !node.Leads());
+        Restart<Strict>(cluster, old);
+
+        while (old.Log.Count("can't be read") < 4)
+        {
+            Run(cluster, "k");
+            cluster.RunFor(1000);
+        }
+
+        Assert.Single(old.Disk.ListFiles(Directory));
     }
 
     [Fact]
@@ -187,6 +235,17 @@ public sealed class UnreadableSnapshotTests
         }
 
         cluster.RunUntil(() => cluster.IsSettled);
+    }
+
+    private static void Spoil(TestNode node, bool isDeleted)
+    {
+        foreach (string path in node.Disk.ListFiles(Directory).Select(static name => $"{Directory}/{name}"))
+        {
+            if (isDeleted)
+                node.Disk.Delete(path);
+            else
+                node.Disk.FlipBit(path, 200, 3);
+        }
     }
 
     private static long Fill(TestCluster cluster)

@@ -1,4 +1,3 @@
-using System.Globalization;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
@@ -49,8 +48,7 @@ internal sealed class SnapshotCapture(
     private const long ReadBackAlwaysBytes = 16 * 1024 * 1024;
 
     private const int ReadBackEvery = 8;
-    private const long RetryAfterMsMin = 60 * 1000;
-    private const long RetryAfterMsMax = 60 * 60 * 1000;
+    private readonly SnapshotFailures _failures = new(node, group, schedule);
     private bool _isWanted;
     private bool _isOrdered;
     private bool _isUnderWay;
@@ -59,17 +57,17 @@ internal sealed class SnapshotCapture(
     private long _providedByMs = long.MaxValue;
     private long _capturedBytes;
     private long _beganUs;
-    private int _failures;
-    private long _retryAtMs;
+    private ulong? _lostIndex;
     private int _sinceReadBack = ReadBackEvery;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
-    public SnapshotTrouble? Trouble { get; private set; }
+    public SnapshotTrouble? Trouble => _failures.Trouble;
 
     /// <summary>For how many microseconds the machine was paused by the last capture.</summary>
     public long PauseUs { get; private set; }
 
-    private bool IsPossible => !apply.IsSuspended && machine.IsFilled && machine.HaltReason is null && machine.Applied > log.Snapshot.Index;
+    private bool IsPossible => !apply.IsSuspended && machine.IsFilled && machine.HaltReason is null
+        && (machine.Applied > log.Snapshot.Index || machine.Applied == _lostIndex);
 
     private bool IsReadBackDue => Trouble is not null || backlog.SnapshotBytes <= ReadBackAlwaysBytes || _sinceReadBack >= ReadBackEvery;
 
@@ -79,6 +77,7 @@ internal sealed class SnapshotCapture(
         // Until a snapshot has been read, the log behind it may be the only copy of the state.
         if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
+        _failures.ClearIfFitting();
         if (schedule.IsDue(nowMs))
             TryRequest();
     }
@@ -94,7 +93,7 @@ internal sealed class SnapshotCapture(
     {
         if (isOrdered && _saved is not null)
             Record(); // the ordered one follows, if anything was applied since
-        else if (_isUnderWay || _isWanted || !IsPossible || (!isOrdered && core.Clock.MonotonicMs < _retryAtMs))
+        else if (_isUnderWay || _isWanted || !IsPossible || (!isOrdered && core.Clock.MonotonicMs < _failures.RetryAtMs))
             return false;
         _isWanted = true;
         _isOrdered = isOrdered;
@@ -142,6 +141,14 @@ internal sealed class SnapshotCapture(
             return;
         }
 
+        if (!schedule.Fits(capture.Buffer.Length))
+        {
+            _failures.OnUnfitting(capture.Header.Meta.Index, capture.Buffer.Length, core.Clock.MonotonicMs);
+            capture.Buffer.Dispose();
+            End();
+            return;
+        }
+
         _sinceReadBack = capture.Hash is null ? _sinceReadBack + 1 : 0;
         node.Log.SnapshotCaptured(group.Id, group.Name, capture.Header.Meta.Index, capture.Buffer.Length, capture.PauseUs);
         PauseUs = capture.PauseUs;
@@ -156,22 +163,16 @@ internal sealed class SnapshotCapture(
     public void OnFlawed(ulong index, string flaw)
     {
         End();
-        if (machine.HaltReason is not null)
-            return;
-        long pause = Math.Min(RetryAfterMsMax, RetryAfterMsMin << Math.Min(_failures++, 10));
-        _retryAtMs = core.Clock.MonotonicMs + pause;
-        Trouble = new SnapshotTrouble(index, string.Create(
-            CultureInfo.InvariantCulture,
-            $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' keeps its log and has no snapshot behind entry {index}, "
-            + $"because a restart couldn't read it: {ApplicationText.Shorten(flaw)}. The machine goes on, and the log grows. "
-            + $"Correct the type and install that binary on every node. The next attempt comes in {pause / 60_000} min."));
-        node.Log.SnapshotFlawed(Trouble.Sentence);
+        if (machine.HaltReason is null)
+            _failures.OnFlawed(index, flaw, core.Clock.MonotonicMs);
     }
 
     /// <summary>The file of the captured state is durable. Other groups can take theirs while it waits for its confirmation.</summary>
     public void OnSaved(StoredSnapshot saved)
     {
         Release();
+        if (saved.Header.Meta.Index == _lostIndex)
+            _lostIndex = null;
         _saved = (saved.Header.Meta, node.Clock.MonotonicUs);
         confirmation.Awaited = saved.Header.Meta.Index;
         RecordIfConfirmed(core.Clock.MonotonicMs);
@@ -203,7 +204,7 @@ internal sealed class SnapshotCapture(
         Taken++;
         node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotCreated, group.Name, snapshot.Index));
         metrics.Snapshot.Record(node.Clock.MonotonicUs - _beganUs, NodeMetrics.Group(group.Name));
-        ClearTrouble();
+        _failures.OnRecorded(snapshot.Index);
         files.DeleteOlder(group.Id, snapshot.Position);
         compaction.CompactBehind(snapshot.Index, _isOrdered);
     }
@@ -226,7 +227,28 @@ internal sealed class SnapshotCapture(
     {
         if (log.Snapshot.Index >= atLeast)
             files.Send(mail, member, log.Snapshot, atLeast);
-        else if (_saved is not null)
+        else
+            Hasten(atLeast);
+    }
+
+    /// <summary>
+    /// A member needs the snapshot at an index, and its file is damaged or missing. The state is written again, under the same name if
+    /// nothing was applied since: the member may be needed to commit anything.
+    /// </summary>
+    public void OnFileLost(RaftId member, ulong index)
+    {
+        if (index != log.Snapshot.Index)
+            return; // a newer one has replaced it
+        if (_lostIndex != index)
+            node.Log.TransferTrouble(group.Id, member, "the file of this node's snapshot is damaged or missing, so it is written again");
+        _lostIndex = index;
+        Hasten(index);
+    }
+
+    /// <summary>Takes a snapshot that a member waits for, or limits its wait for a confirmation.</summary>
+    private void Hasten(ulong atLeast)
+    {
+        if (_saved is not null)
             _providedByMs = Math.Min(_providedByMs, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
         else if (machine.Applied >= atLeast)
             TryRequest();
@@ -255,15 +277,5 @@ internal sealed class SnapshotCapture(
         if (_hasTurn)
             turn.Release();
         _hasTurn = false;
-    }
-
-    private void ClearTrouble()
-    {
-        if (Trouble is null)
-            return;
-        node.Log.SnapshotMended(group.Id, group.Name, log.Snapshot.Index);
-        Trouble = null;
-        _failures = 0;
-        _retryAtMs = 0;
     }
 }

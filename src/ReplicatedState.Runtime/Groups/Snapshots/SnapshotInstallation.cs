@@ -107,9 +107,12 @@ internal sealed class SnapshotInstallation(
         apply.Extend(meta.Index);
         backlog.Reset(restored.Bytes, node.Clock.MonotonicMs);
         core.OnApplied(meta.Index);
+
+        // Also behind an unreadable one: a start reads only the recorded file, and the leader may send one after another.
+        if (!install.From.IsNone)
+            files.DeleteOlder(group.Id, meta.Position);
         if (!install.From.IsNone && machine.WhyUnreadable is null)
         {
-            files.DeleteOlder(group.Id, meta.Position);
             Installed++;
             node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotInstalled, group.Name, meta.Index));
             node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From);
@@ -173,7 +176,7 @@ internal sealed class SnapshotInstallation(
             $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' has no state, "
             + $"because its snapshot behind entry {meta.Index} can't be read: {ApplicationText.Shorten(restored.Flaw!)}. "
             + $"The node votes and stores, answers nothing of the group, and takes the state from a node that has it. "
-            + $"Where none has, install a binary that can read the snapshot, and restart: nothing is deleted.");
+            + $"Where none has, install a binary that can read the snapshot, and restart: the snapshot and the log are kept.");
         machine.LoseState(sentence, meta.Index);
         node.Log.StateUnreadable(sentence);
     }

@@ -33,17 +33,14 @@ internal sealed class SnapshotRestore(
     public bool IsDamaged { get; private set; }
 
     /// <inheritdoc/>
-    /// <exception cref="StorageFailedException">The snapshot is missing.</exception>
+    /// <exception cref="StorageFailedException">The system group's snapshot is missing.</exception>
     /// <exception cref="InvalidSnapshotException">The system group's snapshot is damaged: without it the node knows no members.</exception>
     public override void Run()
     {
         try
         {
             IsDamaged = true;
-            StoredSnapshot file = received ?? files.Find(group, meta.Position)
-                ?? throw new StorageFailedException(
-                    $"The snapshot of group {group} at {meta.Position} is missing, and the log begins above it. "
-                    + "Restore the file from a backup, or empty the data directory and let the node join again as a new member.");
+            StoredSnapshot file = received ?? files.Find(group, meta.Position) ?? throw Missing();
             IsDamaged = false;
             Bytes = file.SizeBytes;
             if (machines is not null)
@@ -62,6 +59,12 @@ internal sealed class SnapshotRestore(
     {
         // No call waits for the restore, and the file stays.
     }
+
+    private Exception Missing() => group == GroupId.System
+        ? new StorageFailedException(
+            $"The snapshot of group {group} at {meta.Position} is missing. "
+            + "Put the file back, or empty the data directory and let the node join again as a new member.")
+        : new InvalidSnapshotException($"The file of the snapshot at {meta.Position} is missing");
 
     private GroupMachine Read(GroupMachine machine, StoredSnapshot file)
     {

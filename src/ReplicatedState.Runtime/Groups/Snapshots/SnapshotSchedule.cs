@@ -32,6 +32,9 @@ internal sealed class SnapshotSchedule(
         && HasRoom
         && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs), nowMs) || WouldMakeRoom);
 
+    /// <summary>Whether a captured state can be written. A tenth of the free space is left for the log, which grows meanwhile.</summary>
+    public bool Fits(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 10 * 9;
+
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
     public bool IsOverdue(ulong savedIndex, long nowMs) =>
         space.IsLow || PressureSince(savedIndex, nowMs) >= SnapshotTiming.ConfirmationPatience;

@@ -1,0 +1,72 @@
+using System.Globalization;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.SystemGroup;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>Why this replica's last snapshot wasn't kept, and when the next one may be tried. Each attempt pauses the machine.</summary>
+internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, SnapshotSchedule schedule)
+{
+    private const long RetryAfterMsMin = 60 * 1000;
+    private const long RetryAfterMsMax = 60 * 60 * 1000;
+    private int _count;
+    private long? _unfittingBytes;
+
+    /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
+    public SnapshotTrouble? Trouble { get; private set; }
+
+    /// <summary>Until then, only an operator's order begins a snapshot.</summary>
+    public long RetryAtMs { get; private set; }
+
+    /// <summary>A state couldn't be written, or couldn't be read back.</summary>
+    public void OnFlawed(ulong index, string flaw, long nowMs)
+    {
+        long pause = Postpone(nowMs);
+        _unfittingBytes = null;
+        Report(index, string.Create(
+            CultureInfo.InvariantCulture,
+            $"keeps its log and has no snapshot behind entry {index}, "
+            + $"because a restart couldn't read it: {ApplicationText.Shorten(flaw)}. The machine goes on, and the log grows. "
+            + $"Correct the type and install that binary on every node. The next attempt comes in {pause / 60_000} min."));
+    }
+
+    /// <summary>A state was larger than the free space.</summary>
+    public void OnUnfitting(ulong index, long bytes, long nowMs)
+    {
+        Postpone(nowMs);
+        _unfittingBytes = bytes;
+        Report(index, string.Create(
+            CultureInfo.InvariantCulture,
+            $"has too little space for a snapshot of {bytes} bytes: make room. The machine goes on, and the log grows."));
+    }
+
+    /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
+    public void ClearIfFitting()
+    {
+        if (_unfittingBytes is { } bytes && schedule.Fits(bytes))
+            Clear();
+    }
+
+    /// <summary>A snapshot was recorded.</summary>
+    public void OnRecorded(ulong index)
+    {
+        if (Trouble is not null && _unfittingBytes is null)
+            node.Log.SnapshotMended(group.Id, group.Name, index);
+        Clear();
+    }
+
+    private void Clear() => (Trouble, RetryAtMs, _count, _unfittingBytes) = (null, 0, 0, null);
+
+    private long Postpone(long nowMs)
+    {
+        long pause = Math.Min(RetryAfterMsMax, RetryAfterMsMin << Math.Min(_count++, 10));
+        RetryAtMs = nowMs + pause;
+        return pause;
+    }
+
+    private void Report(ulong index, string predicate)
+    {
+        Trouble = new SnapshotTrouble(index, $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' {predicate}");
+        node.Log.SnapshotFlawed(Trouble.Sentence);
+    }
+}

@@ -1,0 +1,144 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Wire;
+
+namespace ReplicatedState.Runtime.Tests.Snapshots;
+
+/// <summary>A write that finds no space stops the node, so snapshots that don't fit are neither taken nor received.</summary>
+public sealed class SnapshotSpaceTests
+{
+    private const long LowBytes = 1000;
+    private const long StateBytes = 16_000;
+    private const long Plenty = 20_000_000;
+    private static readonly string[] Machines = [TestCluster.Machine, "other"];
+
+    [Fact]
+    public void An_ordered_snapshot_that_does_not_fit_is_refused_until_there_is_room()
+    {
+        TestCluster cluster = Formed(1);
+        TestNode node = cluster.Leader;
+        Write(cluster, TestCluster.Machine);
+        SetFree(cluster, node, StateBytes / 2);
+
+        AdministrationOutcome refused = OrderSnapshot(cluster, node);
+
+        Assert.Contains("has too little space for a snapshot", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(0UL, node.Group()!.SnapshotIndex);
+        SetFree(cluster, node, Plenty);
+        Assert.Null(node.Group()!.SnapshotTrouble);
+        Assert.Equal(AdministrationStatus.Done, OrderSnapshot(cluster, node).Status);
+    }
+
+    [Fact]
+    public void A_leader_takes_a_snapshot_for_a_replica_without_state_only_when_it_fits()
+    {
+        TestCluster cluster = Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode follower = cluster.Nodes.First(node => node != leader);
+        Write(cluster, TestCluster.Machine);
+        OrderSnapshot(cluster, follower);
+        SetFree(cluster, leader, StateBytes / 2);
+        string directory = $"/data/snap/{follower.Group()!.Group}";
+        follower.Kill();
+        follower.Disk.FlipBit($"{directory}/{follower.Disk.ListFiles(directory).Single()}", 200, 3);
+
+        follower.Start();
+        cluster.RunFor(20_000);
+
+        Assert.Equal(0UL, leader.Group()!.SnapshotIndex);
+        Assert.Equal(1, leader.Log.Count("has too little space for a snapshot"));
+        leader.Space.Free = Plenty;
+        cluster.RunUntil(() => follower.Group()!.HaltReason is null);
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
+    public void Two_leaders_do_not_send_snapshots_at_once_that_fit_only_alone()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        straggler.Space.Free = LowBytes + (StateBytes * 3 / 2);
+
+        straggler.Start();
+        cluster.RunUntil(() => Machines.All(machine => straggler.Group(machine)?.SnapshotsInstalled > 0), withinMs: 60_000);
+
+        Assert.Equal(1, cluster.Nodes.Sum(static node => node.Log.Count("too little space for a snapshot")));
+    }
+
+    [Fact]
+    public void A_transfer_ends_when_the_space_gets_low_and_is_resumed_later()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) > 0);
+
+        straggler.Space.Free = LowBytes / 2;
+        cluster.RunFor(30_000);
+
+        Assert.All(Machines, machine => Assert.Equal(0, straggler.Group(machine)!.SnapshotsInstalled));
+        straggler.Space.Free = Plenty;
+        cluster.RunUntil(() => Machines.All(machine => straggler.Group(machine)!.SnapshotsInstalled > 0), withinMs: 60_000);
+    }
+
+    private static TestCluster Formed(int size)
+    {
+        var cluster = new TestCluster(
+            size,
+            raft: TestCluster.Raft with { TrailingLogs = 0 },
+            machines: [.. Machines.Select(static name => new MachineRegistration(name, StateMachineDefinition.Of<Tally>()))]);
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Options = node.Options with
+            {
+                Storage = node.Options.Storage with { LowSpaceBytes = LowBytes, LowSpacePercent = 0 },
+                Transport = node.Options.Transport with { SnapshotChunkBytes = 1024, SnapshotBytesPerSecond = 4096 },
+            };
+            (node.Space.Free, node.Space.Total) = (Plenty, Plenty);
+            node.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        return cluster;
+    }
+
+    /// <summary>A stopped node that needs a snapshot from each of the others.</summary>
+    private static TestCluster WithStraggler(out TestNode straggler)
+    {
+        TestCluster cluster = Formed(3);
+        (straggler = cluster.Nodes[2]).Kill();
+        foreach ((string machine, TestNode leader) in Machines.Zip(cluster.Nodes))
+        {
+            cluster.RunUntil(() => cluster.Nodes.Any(node => node.Leads(machine)));
+            leader.Administer(AdministrationAction.TransferLeadership, leader.Name, group: machine);
+            cluster.RunUntil(() => leader.Leads(machine));
+            Write(cluster, machine);
+            OrderSnapshot(cluster, leader, machine);
+        }
+
+        return cluster;
+    }
+
+    private static void Write(TestCluster cluster, string machine)
+    {
+        TestNode leader = cluster.Nodes.First(node => node.Leads(machine));
+        TestCall[] calls = [.. Enumerable.Range(0, 40).Select(i => leader.Command(Tally.Add($"{i,400}", 1), machine: machine))];
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+        cluster.RunFor(1000);
+    }
+
+    private static void SetFree(TestCluster cluster, TestNode node, long bytes)
+    {
+        node.Space.Free = bytes;
+        cluster.RunFor(2000);
+    }
+
+    private static AdministrationOutcome OrderSnapshot(TestCluster cluster, TestNode node, string machine = TestCluster.Machine)
+    {
+        TestNode.Order order = node.Administer(AdministrationAction.TakeSnapshot, group: machine);
+        cluster.RunUntil(() => order.Outcome is not null);
+        cluster.RunFor(200);
+        return order.Outcome!;
+    }
+}
