@@ -113,7 +113,7 @@ internal sealed class NodeParts
             Handshake = handshake,
             Supervisor = queue,
         };
-        Shards = new ShardSet(forGroups, Groups, options.ShardCount, Node.Stop, closed);
+        Shards = new ShardSet(forGroups, Groups, options.ShardCountFor(machines.Count), Node.Stop, closed);
         View.Changed += _ => queue.CheckNow();
         var reconciler = new GroupReconciler(View, Groups);
         Calls = new CallIntake(this);

@@ -49,7 +49,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     public bool ExpectsWorkSoon => _services.Admission.Calls > 0;
 
     /// <summary>A command that takes long holds up the thread that runs it, so that thread must have no other shard to serve.</summary>
-    public bool AllowsHandoff => _node.Options.ShardCount == 1 && !_node.IsStopped;
+    public bool AllowsHandoff => _node.Options.HasFewCores && !_node.IsStopped;
 
     /// <inheritdoc/>
     public bool Blocks => false;

@@ -57,13 +57,16 @@ public sealed record NodeOptions
     public TelemetryOptions Telemetry { get; init; } = new();
 
     /// <summary>
-    /// The number of threads that run consensus and state machines, at most 64. 0, the default: half the number of processors, and at least
-    /// one.
+    /// The number of threads that run consensus and state machines, at most 64. 0, the default: one for each machine, up to half the number
+    /// of processors, and at least one.
     /// </summary>
     public int Shards { get; init; }
 
-    /// <summary><see cref="Shards"/>, with its default and its limit applied.</summary>
-    internal int ShardCount => Math.Min(ShardsMax, Shards > 0 ? Shards : Math.Max(1, Environment.ProcessorCount / 2));
+    /// <summary>The processors that the node may use.</summary>
+    internal int Processors { get; init; } = Environment.ProcessorCount;
+
+    /// <summary>Whether the node would have one shard even with many machines.</summary>
+    internal bool HasFewCores => ShardCountFor(int.MaxValue) == 1;
 
     /// <summary>The most client calls that this node handles at once; further calls are refused as overloaded. Default: 16,384.</summary>
     public int PendingRequestsMax { get; init; } = 16_384;
@@ -114,6 +117,13 @@ public sealed record NodeOptions
 
     /// <summary>The longest command that fits into a frame of a size.</summary>
     internal static int CommandBytesOf(int messageBytesMax) => messageBytesMax - 2048;
+
+    /// <summary>
+    /// <see cref="Shards"/>, with its default and its limit applied. By default the system group has no shard of its own, which would have
+    /// its own timer and send its own frames.
+    /// </summary>
+    internal int ShardCountFor(int machines) =>
+        Math.Min(ShardsMax, Shards > 0 ? Shards : Math.Max(1, Math.Min(machines, Processors / 2)));
 
     /// <summary>Checks all values.</summary>
     /// <exception cref="InvalidConfigurationException">A value is invalid; the message names the key.</exception>

@@ -60,8 +60,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     /// <inheritdoc/>
     public bool ExpectsWorkSoon => _admission.Calls > 0;
 
-    /// <summary>Several shards mean enough cores to read a socket during a sync.</summary>
-    public bool AllowsHandoff => _node.Options.ShardCount == 1;
+    /// <summary>With more cores, another thread can read a socket during a sync.</summary>
+    public bool AllowsHandoff => _node.Options.HasFewCores;
 
     /// <inheritdoc/>
     public bool Blocks => true;

@@ -11,10 +11,12 @@ public sealed class RestTests
     private const int Intervals = 10;
     private static readonly int WindowMs = Intervals * TestCluster.Raft.HeartbeatIntervalMs;
 
-    [Fact]
-    public void A_node_sends_each_peer_one_small_frame_an_interval_for_all_groups_that_it_leads_and_one_answer()
+    [Theory]
+    [InlineData(12, 2)]
+    [InlineData(1, 64)]
+    public void A_node_sends_each_peer_one_small_frame_an_interval_for_all_groups_that_it_leads_and_one_answer(int machines, int processors)
     {
-        TestCluster cluster = Resting(machines: 12);
+        TestCluster cluster = Resting(machines, shards: 0, processors);
         int leaders = cluster.Nodes.Count(node => node.Running!.Status.Groups.Any(group => group.Role == RaftRole.Leader));
 
         long frames = During(cluster, node => node.Transport.Frames);
@@ -24,16 +26,16 @@ public sealed class RestTests
     }
 
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(12, 1)]
-    [InlineData(1, 16)]
-    public void Wake_ups_grow_neither_with_the_groups_of_a_shard_nor_with_empty_shards(int machines, int shards)
+    [InlineData(1, 1, 4)]
+    [InlineData(12, 1, 12)]
+    [InlineData(1, 16, 8)]
+    public void Wake_ups_grow_neither_with_the_groups_of_a_shard_nor_with_empty_shards(int machines, int shards, int frames)
     {
         TestCluster cluster = Resting(machines, shards);
 
-        // In an interval: two ticks for each shard with groups, the supervisor's look, and two turns for each of at most four frames.
-        int turnsMax = (2 * Math.Min(shards, machines + 1)) + 1 + (2 * 4);
-        Assert.InRange(During(cluster, node => node.Measuring!.Turns), Intervals, 3 * Intervals * turnsMax);
+        // In an interval, each node ticks twice on each shard with groups and looks once. Each of the frames takes two turns.
+        int timers = 3 * Intervals * ((2 * Math.Min(shards, machines + 1)) + 1);
+        Assert.InRange(During(cluster, node => node.Measuring!.Turns), timers, timers + (2 * Intervals * frames));
     }
 
     [Fact]
@@ -64,13 +66,13 @@ public sealed class RestTests
         return cluster.Nodes.Sum(count) - before;
     }
 
-    private static TestCluster Resting(int machines, int shards = 1)
+    private static TestCluster Resting(int machines, int shards = 1, int processors = 2)
     {
         var cluster = new TestCluster(3, machines: [.. Enumerable.Range(0, machines).Select(number =>
             new MachineRegistration(number == 0 ? TestCluster.Machine : $"other{number}", StateMachineDefinition.Of<Tally>()))]);
         foreach (TestNode node in cluster.Nodes)
         {
-            node.Options = node.Options with { Shards = shards };
+            node.Options = node.Options with { Shards = shards, Processors = processors };
             node.Measuring = new MeasuringScheduler(cluster.Scheduler);
             node.Start();
         }
