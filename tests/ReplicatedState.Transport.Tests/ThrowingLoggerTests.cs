@@ -8,12 +8,16 @@ using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests;
 
-public sealed class ThrowingLoggerTests
+public abstract class ThrowingLoggerTests(bool isTcp) : EveryTransport(isTcp)
 {
+    public sealed class OverGrpc() : ThrowingLoggerTests(isTcp: false);
+
+    public sealed class OverTcp() : ThrowingLoggerTests(isTcp: true);
+
     [Fact]
     public async Task A_client_whose_logger_throws_gets_its_replies()
     {
-        await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo());
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo());
         await using var endpoint = new GrpcEndpoint(host.Address, new ReplicatedStateClientOptions(), new FullLog<GrpcEndpoint>());
 
         EndpointReply reply = await endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Query, Timeout = Wait.Limit }, default);
@@ -24,7 +28,7 @@ public sealed class ThrowingLoggerTests
     [Fact]
     public async Task The_lanes_of_a_node_whose_logger_throws_carry_frames()
     {
-        await using NodeHost peer = await NodeHost.StartAsync();
+        await using NodeHost peer = await StartAsync();
         var receiver = new RecordingReceiver();
         peer.Transport.Start(receiver);
         using var transport = new GrpcTransport(Options.Create(new GrpcTransportOptions()), new FullLog<GrpcTransport>());

@@ -10,13 +10,16 @@ public sealed class SecretChangeTests
     private const string New = "the-secret-from-here-on";
 
     [Theory]
-    [InlineData("security.cluster_token", "security.accepted_token")]
-    [InlineData("admin_api.api_key", "admin_api.users.other.api_key")]
-    public async Task Nodes_pass_commands_on_in_the_middle_of_a_change_of_their_secret(string used, string accepted)
+    [InlineData("security.cluster_token", "security.accepted_token", "grpc")]
+    [InlineData("security.cluster_token", "security.accepted_token", "tcp")]
+    [InlineData("admin_api.api_key", "admin_api.users.other.api_key", "grpc")]
+    [InlineData("admin_api.api_key", "admin_api.users.other.api_key", "tcp")]
+    public async Task Nodes_pass_commands_on_in_the_middle_of_a_change_of_their_secret(string used, string accepted, string transport)
     {
         await using var trio = new ObservedTrio();
         await trio.StartAsync(node =>
         {
+            node.Keys["transport.type"] = transport;
             (node.Keys["admin_api.enable_auth"], node.Keys["admin_api.users.other.role"]) = ("true", "admin");
             (node.Keys[used], node.Keys[accepted]) = node == trio.Leader ? (New, Old) : (Old, New);
         });
@@ -25,10 +28,12 @@ public sealed class SecretChangeTests
             Assert.Equal(7, await node.Stock.PutAsync(7));
     }
 
-    [Fact]
-    public async Task A_key_that_is_taken_back_ends_the_open_stream_of_its_client()
+    [Theory]
+    [InlineData("grpc")]
+    [InlineData("tcp")]
+    public async Task A_key_that_is_taken_back_ends_the_open_stream_of_its_client(string transport)
     {
-        await using var node = new ObservedNode("n1") { Keys = { ["admin_api.enable_auth"] = "true" } };
+        await using var node = new ObservedNode("n1") { Keys = { ["admin_api.enable_auth"] = "true", ["transport.type"] = transport } };
         (node.Keys["admin_api.users.billing.role"], node.Keys["admin_api.users.billing.api_key"]) = ("operator", Old);
         await node.StartAsync();
         await using var client = new ReplicatedStateClient(new() { Endpoints = { node.PeerAddress }, Security = { ApiKey = Old } });

@@ -30,9 +30,11 @@ public class MachineBenchmarks
         writer.Flush();
     }
 
+    /// <summary>The check before a command enters the log. It copies no argument.</summary>
     [Benchmark]
-    public int Decode() => _definition.ValidateCommand(new ReadOnlySequence<byte>(_command.WrittenMemory));
+    public int Validate() => _definition.ValidateCommand(new ReadOnlySequence<byte>(_command.WrittenMemory));
 
+    /// <summary>Decodes the arguments, and runs the command.</summary>
     [Benchmark]
     public void Dispatch()
     {

@@ -9,10 +9,17 @@ internal sealed class ChaosProcess : IAsyncDisposable
     private readonly StringBuilder _output = new();
     private readonly Process _process;
 
-    public ChaosProcess(params string[] arguments)
+    public ChaosProcess(params string[] arguments) : this(arguments, transport: null)
+    {
+    }
+
+    /// <summary>Without a transport, the nodes alternate between gRPC and TCP.</summary>
+    public ChaosProcess(string[] arguments, string? transport)
     {
         var start =
             new ProcessStartInfo("dotnet", [Build.ChaosPath, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        if (transport is not null)
+            start.Environment["CONSENSUS_TRANSPORT_TYPE"] = transport;
         _process = new Process { StartInfo = start };
         _process.OutputDataReceived += (_, line) => Remember(line.Data);
         _process.ErrorDataReceived += (_, line) => Remember(line.Data);

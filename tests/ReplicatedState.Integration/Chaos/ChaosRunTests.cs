@@ -10,14 +10,21 @@ public sealed partial class ChaosRunTests
     public async Task The_history_stays_linearizable_with_killed_paused_restarted_replaced_delayed_and_isolated_nodes()
     {
         Skip.If(OperatingSystem.IsWindows(), "Sends signals.");
-        await RunAsync(20, "kill,pause,partition,delay,restart,membership", "r", "w", "cas");
+        await RunAsync(20, "kill,pause,partition,delay,restart,membership", ["r", "w", "cas"]);
+    }
+
+    [SkippableFact]
+    public async Task The_history_stays_linearizable_when_all_nodes_use_TCP()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "Sends signals.");
+        await RunAsync(12, "kill,pause,partition", ["r", "w"], transport: "tcp");
     }
 
     [SkippableFact]
     public async Task The_history_stays_linearizable_with_packet_loss_and_wrong_clocks()
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "Takes network namespaces and libfaketime.");
-        string output = await RunAsync(12, "partition,loss,clock", "r", "w");
+        string output = await RunAsync(12, "partition,loss,clock", ["r", "w"]);
         string skipped = string.Join(
             " ", output.Split(Environment.NewLine).Where(line => line.StartsWith("!!!", StringComparison.Ordinal)));
         Skip.If(skipped.Length > 0, skipped);
@@ -42,13 +49,13 @@ public sealed partial class ChaosRunTests
 
     /// <summary>Runs successfully, with every fault that is possible here and with completed operations of each given kind.</summary>
     /// <returns>The runner's output.</returns>
-    private static async Task<string> RunAsync(int seconds, string faults, params string[] operations)
+    private static async Task<string> RunAsync(int seconds, string faults, string[] operations, string? transport = null)
     {
         string directory = Directory.CreateTempSubdirectory("chaos-test-").FullName;
         string history = Path.Combine(directory, "history.jsonl");
         string output;
         await using (var run = new ChaosProcess(
-            "--seconds", $"{seconds}", "--faults", faults, "--history", history, "--data", Path.Combine(directory, "data")))
+            ["--seconds", $"{seconds}", "--faults", faults, "--history", history, "--data", Path.Combine(directory, "data")], transport))
         {
             int exitCode = await run.EndsAsync();
             Assert.True(exitCode == 0, run.Output);

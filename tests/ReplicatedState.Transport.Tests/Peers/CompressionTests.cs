@@ -20,12 +20,15 @@ public sealed class CompressionTests
         Marshallers.Create(bytes => bytes, bytes => bytes));
 
     [Theory]
-    [InlineData(Lane.Control)]
-    [InlineData(Lane.Bulk)]
-    [InlineData(Lane.Snapshot)]
-    public async Task Frames_of_all_sizes_arrive_in_order_and_intact_on_every_lane(Lane lane)
+    [InlineData(Lane.Control, false)]
+    [InlineData(Lane.Bulk, false)]
+    [InlineData(Lane.Snapshot, false)]
+    [InlineData(Lane.Control, true)]
+    [InlineData(Lane.Bulk, true)]
+    [InlineData(Lane.Snapshot, true)]
+    public async Task Frames_of_all_sizes_arrive_in_order_and_intact_on_every_lane(Lane lane, bool isTcp)
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true);
+        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true, isTcp);
 
         int[] sizes = [0, 1, 900, 1023, 1024, 5000, 70_000, 256 * 1024, 1_000_000, 4 * 1024 * 1024, 3];
         for (int i = 0; i < sizes.Length; i++)
@@ -37,10 +40,12 @@ public sealed class CompressionTests
     }
 
     /// <summary>Compressing noise allocates at least its size, which shows the thread that did it.</summary>
-    [Fact]
-    public async Task A_large_frame_is_not_compressed_on_the_thread_that_sends_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_large_frame_is_not_compressed_on_the_thread_that_sends_it(bool isTcp)
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true);
+        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true, isTcp);
         byte[] noise = new byte[2_000_000];
         new Random(1).NextBytes(noise);
 

@@ -1,0 +1,61 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace ReplicatedState.Transport.Tests.Hosts;
+
+/// <summary>Forwards connections to a port, and can drop their bytes without closing them, as a firewall that forgets them does.</summary>
+internal sealed class SilencingProxy : IDisposable
+{
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly CancellationTokenSource _end = new();
+    private int _silences;
+
+    public SilencingProxy(int port)
+    {
+        _listener.Start();
+        _ = AcceptAsync(port, _end.Token);
+    }
+
+    public string Address => _listener.LocalEndpoint.ToString()!;
+
+    /// <summary>Silences the open connections for good. Later ones work.</summary>
+    public void Silence() => Interlocked.Increment(ref _silences);
+
+    public void Dispose()
+    {
+        _end.Cancel();
+        _listener.Dispose();
+        _end.Dispose();
+    }
+
+    private async Task AcceptAsync(int port, CancellationToken end)
+    {
+        while (true)
+            _ = ForwardAsync(await _listener.AcceptTcpClientAsync(end), port, end);
+    }
+
+    private async Task ForwardAsync(TcpClient accepted, int port, CancellationToken end)
+    {
+        int silences = Volatile.Read(ref _silences);
+        using TcpClient dialler = accepted;
+        using var node = new TcpClient();
+        await node.ConnectAsync(IPAddress.Loopback, port, end);
+        await Task.WhenAny(CopyAsync(dialler.GetStream(), node.GetStream()), CopyAsync(node.GetStream(), dialler.GetStream()));
+
+        // The other end mustn't learn of a close either.
+        if (IsSilent())
+            await Task.Delay(Timeout.Infinite, end);
+
+        bool IsSilent() => Volatile.Read(ref _silences) != silences;
+
+        async Task CopyAsync(Stream from, Stream to)
+        {
+            byte[] buffer = new byte[16 * 1024];
+            while (await from.ReadAsync(buffer, end) is var read and > 0)
+            {
+                if (!IsSilent())
+                    await to.WriteAsync(buffer.AsMemory(0, read), end);
+            }
+        }
+    }
+}

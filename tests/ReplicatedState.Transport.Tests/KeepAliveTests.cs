@@ -1,0 +1,51 @@
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Client;
+using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests;
+
+/// <summary>Connections that stay open but carry nothing, over real sockets.</summary>
+public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
+{
+    public sealed class OverGrpc() : KeepAliveTests(isTcp: false);
+
+    public sealed class OverTcp() : KeepAliveTests(isTcp: true);
+
+    private string Transport => IsTcp ? "TCP" : "gRPC";
+
+    [Fact]
+    public async Task Lanes_whose_connections_fall_silent_are_opened_again()
+    {
+        var receiver = new RecordingReceiver();
+        await using NodeHost host = await StartAsync(configure: static options => options.KeepAliveTimeout = TimeSpan.FromSeconds(2));
+        host.Transport.Start(receiver);
+        using var proxy = new SilencingProxy(host.Port);
+        var dialler = new RecordingDialler();
+        using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
+        await host.LoggedAsync($"is up ({Transport})", times: 3);
+
+        proxy.Silence();
+
+        await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
+        await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame arrived");
+    }
+
+    [Fact]
+    public async Task A_call_on_a_silent_connection_is_repeated_on_a_new_one_before_its_attempt_times_out()
+    {
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo());
+        using var proxy = new SilencingProxy(host.Port);
+        using var loggers = new LoggerFactory([host.Log]);
+        var options = new ReplicatedStateClientOptions { Endpoints = { proxy.Address }, KeepAliveTimeout = TimeSpan.FromSeconds(2) };
+        (options.AttemptTimeout, options.CallTimeout) = (2 * Wait.Limit, 4 * Wait.Limit);
+        await using var client = new ReplicatedStateClient(options, loggers);
+        (await client.Machine().QueryAsync(Call.Of([1]), default, default)).Dispose();
+        await host.LoggedAsync($"is open ({Transport})");
+
+        proxy.Silence();
+
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([2]), default, default).AsTask().WaitAsync(Wait.Limit);
+        Assert.Equal([2], reply.Bytes.ToArray());
+    }
+}
