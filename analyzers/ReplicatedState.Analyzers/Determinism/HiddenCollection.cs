@@ -31,32 +31,54 @@ internal static class HiddenCollection
             IFieldInitializerOperation initializer => (initializer.InitializedFields.FirstOrDefault(), initializer.Value),
             IPropertyInitializerOperation initializer => (initializer.InitializedProperties.FirstOrDefault(), initializer.Value),
             ISimpleAssignmentOperation { Target: IMemberReferenceOperation target } assignment => (target.Member, assignment.Value),
+            IArgumentOperation { Parameter.Type.TypeKind: TypeKind.Interface } argument => (StoredIn(argument.Parameter), argument.Value),
             _ => ((ISymbol?)null, (IOperation?)null),
         };
         INamedTypeSymbol? declared = (member as IFieldSymbol)?.Type as INamedTypeSymbol
             ?? (member as IPropertySymbol)?.Type as INamedTypeSymbol;
-        if (member is null
-            || declared?.TypeKind != TypeKind.Interface
-            || CollectionComparers.ModelOf(declared) is not { } model
-            || !member.HasAttribute(KnownNames.StateAttribute))
+        if (member is null || declared?.TypeKind != TypeKind.Interface || CollectionComparers.ModelOf(declared) is not { } model)
             return;
+        bool isOfMachine = member.HasAttribute(KnownNames.StateAttribute);
         foreach (IOperation held in ReplacedComparer.Branches(value))
         {
             if (KindOf(held.Type) != Kind.Unknown
                 && (held.Type!.TypeKind != TypeKind.Interface || held is ICollectionExpressionOperation or IParameterReferenceOperation)
-                && Problem(held, member, declared, model, body) is { } problem)
+                && (isOfMachine ? Problem(held, member, declared, model, body) : NestedProblem(held, declared, model, body)) is { } problem
+                && (isOfMachine || body.Source?.IsNestedState(member) == true))
                 facts.Add(DeterminismRules.HiddenCollection, held.Syntax, member.Name, problem);
         }
     }
 
+    /// <summary>The member in which a constructor stores a parameter unchanged; null if the source doesn't show one.</summary>
+    private static ISymbol? StoredIn(IParameterSymbol parameter)
+    {
+        if (parameter.ContainingSymbol is not IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
+            return null;
+        ISymbol[] members = [.. constructor.ContainingType.GetMembers().Where(static member => member is IFieldSymbol or IPropertySymbol)];
+        return PlainConstructor.Is(constructor, members) ? members.First(member => ObjectParser.Matches(parameter, member)) : null;
+    }
+
+    /// <summary>Within an object, a collection is never refilled: a restore creates it anew.</summary>
+    private static string? NestedProblem(IOperation held, INamedTypeSymbol declared, CollectionModel model, Body body)
+    {
+        (string name, string made) = (NameOf(held, declared, model), Restored(declared, model));
+        if (name == made)
+            return null;
+        if (model.Comparer != CollectionComparer.None || model.Refill == CollectionRefill.InPlace)
+            return NoSnapshot(name, made);
+        return IsSet(held.Type) && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default)
+            ? $"gets {WithArticle(name)} with a comparer, but a snapshot restores {WithArticle(made)}, which finds other elements"
+            : null;
+    }
+
     private static string? Problem(IOperation held, ISymbol member, INamedTypeSymbol declared, CollectionModel model, Body body)
     {
-        string made = Restored(declared, model);
-
-        // A collection that the compiler creates for an interface, or that comes from an argument, has the type that is restored for it.
-        string name = held.Type!.TypeKind == TypeKind.Interface ? made : held.Type.ToShortName();
+        (string name, string made) = (NameOf(held, declared, model), Restored(declared, model));
+        string? unordered = declared.Name == "ICollection" && held.Type!.Name == "HashSet"
+            ? $"holds {WithArticle(name)}, whose order a restore can change, but is hashed in order, so equal replicas may seem to differ"
+            : null;
         if (member is IFieldSymbol { IsReadOnly: true } or IPropertySymbol { SetMethod: null })
-            return IsFixed(held.Type) ? $"holds {WithArticle(name)}, which a snapshot can't refill" : null;
+            return IsFixed(held.Type) ? $"holds {WithArticle(name)}, which a snapshot can't refill" : unordered;
 
         // The initial collection of a restored machine, if it can be cleared and refilled.
         ITypeSymbol? first = model.Refill != CollectionRefill.Never && StateParser.HasInitializer(member)
@@ -66,19 +88,24 @@ internal static class HiddenCollection
             first = null;
         string restored = first is null or { TypeKind: TypeKind.Interface } ? made : first.ToShortName();
         if (name == restored)
-            return null;
+            return unordered;
         bool isList = KindOf(declared) == Kind.Sequence;
         if (isList
             && !IsSet(first)
             && (!IsSet(held.Type)
                 || model.Refill == CollectionRefill.IfWritable
-                    && held.Type.Name == "HashSet"
+                    && held.Type!.Name == "HashSet"
                     && CollectionComparers.Of(held, body) is null or CollectionComparers.Default))
             return null;
-        return model.Refill == CollectionRefill.Never && model.Comparer == CollectionComparer.None
-            ? null
-            : $"gets {WithArticle(name)}, but a snapshot would restore {WithArticle(restored)}, so no snapshot is written";
+        return model.Refill == CollectionRefill.Never && model.Comparer == CollectionComparer.None ? null : NoSnapshot(name, restored);
     }
+
+    private static string NoSnapshot(string name, string restored) =>
+        $"gets {WithArticle(name)}, but a snapshot would restore {WithArticle(restored)}, so no snapshot is written";
+
+    /// <summary>A collection that the compiler creates for an interface, or that comes from an argument, has the restored type.</summary>
+    private static string NameOf(IOperation held, INamedTypeSymbol declared, CollectionModel model) =>
+        held.Type!.TypeKind == TypeKind.Interface ? Restored(declared, model) : held.Type.ToShortName();
 
     /// <summary>The type that a snapshot creates if there is no collection to refill.</summary>
     private static string Restored(INamedTypeSymbol declared, CollectionModel model) =>

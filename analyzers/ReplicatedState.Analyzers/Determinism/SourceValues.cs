@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
@@ -13,6 +14,10 @@ internal sealed class SourceValues(Compilation compilation)
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _initial = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _returned = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
+    private readonly Lazy<HashSet<ISymbol>> _nested = new(() => NestedStateMembers.Of(compilation));
+
+    /// <summary>Whether a member of an object is part of a state. The first call parses all machines.</summary>
+    public bool IsNestedState(ISymbol member) => _nested.Value.Contains(member);
 
     /// <summary>
     /// The values of a field or property in a new object: what constructors assign, or else its initializer. Empty if the value is null.

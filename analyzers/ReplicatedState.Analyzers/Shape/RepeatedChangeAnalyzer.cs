@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using ReplicatedState.Generators.Model;
@@ -37,30 +36,14 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
             if (MachineParser.Parse(machine, context.Compilation, new DefectList(), context.CancellationToken) is not { } model)
                 continue;
             SortedSet<int> sent = SentByCallers(model);
-            foreach (PropertyDeclarationSyntax property in model.State
-                .SelectMany(member => machine.GetMembers(member.Member))
-                .SelectMany(static member => member.DeclaringSyntaxReferences)
-                .Select(static reference => reference.GetSyntax())
-                .OfType<PropertyDeclarationSyntax>())
+            IEnumerable<(SyntaxNode At, string What)> ofTypes = Enumerable.Range(0, model.Types.Count).SelectMany(place =>
+                model.Types[place] is { Shape: TypeShape.Object } type && TypeNames.Find(context.Compilation, type.TypeName) is { } symbol
+                    ? Changes(symbol, type, sent.Contains(place))
+                    : []);
+            foreach ((SyntaxNode at, string what) in Changes(machine, model).Concat(ofTypes))
             {
-                foreach (AccessorDeclarationSyntax getter in (property.AccessorList?.Accessors ?? default)
-                    .Where(static accessor => accessor.IsKind(SyntaxKind.GetAccessorDeclaration) && Reads(accessor, "field")))
-                    context.ReportDiagnostic(Diagnostic.Create(
-                        ShapeRules.RepeatedChange,
-                        getter.GetLocation(),
-                        $"The getter of '{machine.Name}.{property.Identifier.ValueText}' doesn't return its field unchanged, "
-                        + $"so the value changes at every restart"));
-            }
-
-            foreach (int place in Enumerable.Range(0, model.Types.Count).Where(place => model.Types[place].Shape == TypeShape.Object))
-            {
-                if (TypeNames.Find(context.Compilation, model.Types[place].TypeName) is not { } type)
-                    continue;
-                foreach ((SyntaxNode at, string what) in Changes(type, model.Types[place], sent.Contains(place)))
-                {
-                    if (reported.Add(at.GetLocation()))
-                        context.ReportDiagnostic(Diagnostic.Create(ShapeRules.RepeatedChange, at.GetLocation(), what));
-                }
+                if (reported.Add(at.GetLocation()))
+                    context.ReportDiagnostic(Diagnostic.Create(ShapeRules.RepeatedChange, at.GetLocation(), what));
             }
         }
     }
@@ -76,25 +59,45 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
             .Where(static parameter => !parameter.IsContext)
             .Select(static parameter => parameter.Type!.Value));
 
+    private static IEnumerable<(SyntaxNode At, string What)> Changes(INamedTypeSymbol machine, MachineModel model)
+    {
+        HashSet<string> names = [.. model.State.Select(static member => member.Member)];
+        foreach (StateMemberModel member in model.State)
+        {
+            bool runsSetter = member.Field.Length == 0 && member.Restore != StateRestore.Refill;
+            foreach (AccessorDeclarationSyntax accessor in AccessorsOf(PropertiesNamed(machine, member.Member)))
+            {
+                if (ChangingCode.AltersField(accessor, names))
+                    yield return (accessor, $"The getter of '{machine.Name}.{member.Member}' doesn't return its field unchanged, "
+                        + "so the value changes at every restart");
+                else if (runsSetter && (ChangingCode.AddsToValue(accessor) || ChangingCode.StoresOthers(accessor, names)))
+                    yield return (accessor, RunsAtRestart(machine, member.Member));
+            }
+        }
+    }
+
     private static IEnumerable<(SyntaxNode At, string What)> Changes(INamedTypeSymbol type, TypeModel model, bool isSent)
     {
-        foreach (MemberModel member in model.Members.Where(static member => member.Role != MemberRole.Hole))
+        HashSet<string> names = [.. model.Members.Select(static member => member.Name)];
+        for (int at = 0; at < model.Members.Count; at++)
         {
-            if (type.GetMembers(member.Name).FirstOrDefault()?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax()
-                is not PropertyDeclarationSyntax property)
-                continue;
-            foreach (AccessorDeclarationSyntax accessor in property.AccessorList?.Accessors ?? default)
+            MemberModel member = model.Members[at];
+            bool runsSetter = model.Creation is not { } restored || restored.Fields[at].Name.Length == 0;
+            PropertyDeclarationSyntax[] properties = member.Role == MemberRole.Hole ? [] : [.. PropertiesNamed(type, member.Name)];
+            foreach (AccessorDeclarationSyntax accessor in AccessorsOf(properties))
             {
-                bool isGetter = accessor.IsKind(SyntaxKind.GetAccessorDeclaration);
-                if (isGetter && Reads(accessor, "field"))
+                if (ChangingCode.AltersField(accessor, names))
                     yield return (accessor, $"The getter of '{type.Name}.{member.Name}' doesn't return its field unchanged, "
                         + "so the value changes at every call and restart");
-                else if (!isGetter && isSent && Stored(accessor, property).Any(static value => IsComputed(value, "value")))
+                else if (isSent && ChangingCode.AddsToValue(accessor))
                     yield return (accessor, $"The setter of '{type.Name}.{member.Name}' changes its value, "
                         + "and does so again whenever a caller sends the object");
+                else if (runsSetter && (ChangingCode.AddsToValue(accessor) || ChangingCode.StoresOthers(accessor, names)))
+                    yield return (accessor, RunsAtRestart(type, member.Name));
             }
 
             if (isSent
+                && properties.FirstOrDefault() is { } property
                 && model.Creation is { } creation
                 && creation.Arguments.Any(place => model.Members[place] == member)
                 && !creation.Assignments.Any(place => model.Members[place] == member)
@@ -103,6 +106,22 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                     + $"in '{member.Name}', and does so again whenever a caller sends the object");
         }
     }
+
+    private static string RunsAtRestart(INamedTypeSymbol type, string member) =>
+        $"The setter of '{type.Name}.{member}' may change its value again at every restart, because the getter isn't a plain 'get;'";
+
+    /// <summary>The declarations of a property, with those that it overrides and the implementing part of a partial one.</summary>
+    private static IEnumerable<PropertyDeclarationSyntax> PropertiesNamed(INamedTypeSymbol? type, string name) => type is null
+        ? []
+        : type.GetMembers(name)
+            .OfType<IPropertySymbol>()
+            .SelectMany(static property => (property.PartialImplementationPart ?? property).DeclaringSyntaxReferences)
+            .Select(static reference => reference.GetSyntax())
+            .OfType<PropertyDeclarationSyntax>()
+            .Concat(PropertiesNamed(type.BaseType, name));
+
+    private static IEnumerable<AccessorDeclarationSyntax> AccessorsOf(IEnumerable<PropertyDeclarationSyntax> properties) =>
+        properties.SelectMany(static property => property.AccessorList?.Accessors ?? default);
 
     private static ParameterSyntax? ParameterChanged(INamedTypeSymbol type, PropertyDeclarationSyntax property, string member)
     {
@@ -118,53 +137,10 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                     .Where(assignment => assignment.Left.ToString() is var left && (left == member || left == $"this.{member}"))
                     .Select(static assignment => assignment.Right)
                 : property.Initializer is { } initializer ? [initializer.Value] : [];
-            if (values.Any(value => IsComputed(value, name)))
+            if (values.Any(value => ChangingCode.IsComputed(value, name)))
                 return parameter;
         }
 
         return null;
     }
-
-    /// <summary>A setter's code, without its assignments to members that the property's getter doesn't read.</summary>
-    private static IEnumerable<SyntaxNode?> Stored(AccessorDeclarationSyntax setter, PropertyDeclarationSyntax property)
-    {
-        HashSet<string> own = ["field", "value", .. property.AccessorList!.Accessors
-            .Where(static accessor => accessor.IsKind(SyntaxKind.GetAccessorDeclaration))
-            .SelectMany(static getter => getter.DescendantTokens())
-            .Select(static token => token.ValueText)];
-        return setter.Body is not { } body ? [setter.ExpressionBody] : body.Statements.Where(statement =>
-            statement is not (IfStatementSyntax or ThrowStatementSyntax)
-            && (statement is not ExpressionStatementSyntax { Expression: AssignmentExpressionSyntax assignment }
-                || own.Contains(assignment.Left.GetLastToken().ValueText)));
-    }
-
-    private static bool Reads(AccessorDeclarationSyntax accessor, string name) =>
-        IsComputed((SyntaxNode?)accessor.Body ?? accessor.ExpressionBody, name);
-
-    /// <summary>
-    /// Whether code adds something to a value, or inserts it into other text. Doing that twice has another result than doing it once.
-    /// </summary>
-    private static bool IsComputed(SyntaxNode? code, string name) => code is not null && code.DescendantNodesAndSelf().Any(node =>
-        (node is InterpolatedStringExpressionSyntax or CollectionExpressionSyntax { Elements.Count: > 1 }
-            || node is InvocationExpressionSyntax
-            {
-                Expression: MemberAccessExpressionSyntax { Name.Identifier.ValueText: "Append" or "Prepend" or "Concat" }
-            }
-            || node.Kind() is SyntaxKind.AddExpression or SyntaxKind.SubtractExpression or SyntaxKind.MultiplyExpression
-                or SyntaxKind.DivideExpression)
-        && !node.Ancestors()
-            .TakeWhile(ancestor => ancestor != code)
-            .Any(static ancestor => ancestor is ThrowExpressionSyntax or ThrowStatementSyntax or IfStatementSyntax or ArgumentListSyntax
-            {
-                Parent: InvocationExpressionSyntax
-                {
-                    Expression: MemberAccessExpressionSyntax
-                    {
-                        Expression: IdentifierNameSyntax { Identifier.ValueText: "Console" or "Debug" or "Trace" }
-                    }
-                }
-            })
-        && node.DescendantNodes().Any(part =>
-            (part is IdentifierNameSyntax identifier && identifier.Identifier.ValueText == name)
-            || (name == "field" && part.ToString() == "field")));
 }

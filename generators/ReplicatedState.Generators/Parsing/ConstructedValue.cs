@@ -17,17 +17,27 @@ internal static class ConstructedValue
     {
         text = null;
         IParameterSymbol? parameter = PositionalParameterOf(member);
-        ExpressionSyntax[] values =
-            [.. CallsFrom(constructor).SelectMany(call => AssignedBy(call.Target, member).Concat(call.ArgumentsFor(parameter)))];
-        if (values.Length > 0 || parameter is null)
-            return !values.All(IsZero);
-        text = DefaultValue.Of(parameter);
-        return true;
+        List<Call> calls = CallsFrom(constructor);
+        ExpressionSyntax[] arguments = [.. calls.SelectMany(call => call.ArgumentsFor(parameter))];
+        ExpressionSyntax[] values = [.. calls.SelectMany(call => AssignedBy(call.Target, member)).Concat(arguments)];
+        if (parameter is not null && values.Length == 0)
+        {
+            text = DefaultValue.Of(parameter);
+            return true;
+        }
+
+        bool isNullable = (member as IPropertySymbol)?.Type.OriginalDefinition.SpecialType == SpecialType.System_Nullable_T;
+
+        // An assignment may be conditional, so it doesn't rule out the parameter's default.
+        return !values.All(value => IsNull(value) || (!isNullable && IsZero(value)))
+            || (arguments.Length == 0 && parameter is { HasExplicitDefaultValue: true, ExplicitDefaultValue: not (null or 0 or false) });
     }
 
-    private static bool IsZero(ExpressionSyntax value) => value is DefaultExpressionSyntax
-        || value.Kind() is SyntaxKind.DefaultLiteralExpression or SyntaxKind.NullLiteralExpression or SyntaxKind.FalseLiteralExpression
-        || value is LiteralExpressionSyntax { Token.Value: 0 };
+    private static bool IsNull(ExpressionSyntax value) =>
+        value.Kind() is SyntaxKind.DefaultLiteralExpression or SyntaxKind.NullLiteralExpression;
+
+    private static bool IsZero(ExpressionSyntax value) =>
+        value is DefaultExpressionSyntax or LiteralExpressionSyntax { Token.Value: 0 or false };
 
     /// <summary>Assignments in an initializer concern another object.</summary>
     private static IEnumerable<ExpressionSyntax> AssignedBy(IMethodSymbol constructor, ISymbol member) => constructor

@@ -95,7 +95,7 @@ internal static class HiddenFields
     /// Whether a method changes a field. Assigning null, or a value only if there is none, doesn't count, because the field is a cache
     /// then.
     /// </summary>
-    private static bool Changes(SyntaxNode method, string field) => method.DescendantNodes().Any(node => node switch
+    public static bool Changes(SyntaxNode method, string field) => method.DescendantNodes().Any(node => node switch
     {
         AssignmentExpressionSyntax assignment => !assignment.IsKind(SyntaxKind.CoalesceAssignmentExpression)
             && !assignment.Right.IsKind(SyntaxKind.NullLiteralExpression)

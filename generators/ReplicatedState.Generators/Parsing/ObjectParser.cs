@@ -116,6 +116,7 @@ internal static class ObjectParser
             : HiddenFields.PropertyOfIgnoredField(type, slots)
                 ?? HiddenFields.ChangedIgnoredField(type)
                 ?? PartialProperties.Lost(type, slots)
+                ?? CapturedParameters.Lost(type, slots)
                 ?? ForeignTypeWarning.OfBase(type, slots, types.Compilation))
             is { } warning)
             types.Warn(type, warning);

@@ -33,7 +33,7 @@ internal static class PartialProperties
     }
 
     /// <summary>Whether the property has a field, or may have one that another generator declares.</summary>
-    private static bool MayHaveField(IPropertySymbol property) => property.PartialImplementationPart is { } implementation
+    public static bool MayHaveField(IPropertySymbol property) => property.PartialImplementationPart is { } implementation
         ? property.ContainingType.GetMembers().OfType<IFieldSymbol>().Any(field => field.AssociatedSymbol is { } owner
             && (SymbolEqualityComparer.Default.Equals(owner, property) || SymbolEqualityComparer.Default.Equals(owner, implementation)))
         : property.SetMethod is not null;

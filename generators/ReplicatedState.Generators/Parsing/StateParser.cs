@@ -48,6 +48,8 @@ internal static class StateParser
             declared.Add((member, attribute, name, key));
         }
 
+        WarnOfUndeclaredFields(machine, defects);
+
         // The order of the keys makes snapshots and hashes independent of the order of declarations.
         declared.Sort(static (left, right) => left.Key.CompareTo(right.Key));
         var state = new List<StateMemberModel>();
@@ -109,6 +111,21 @@ internal static class StateParser
         }
 
         return retired.Values.ToEquatableArray();
+    }
+
+    /// <summary>These are no errors, because released machines with them have to keep compiling.</summary>
+    private static void WarnOfUndeclaredFields(INamedTypeSymbol machine, DefectList defects)
+    {
+        foreach (IParameterSymbol parameter in CapturedParameters.ChangedIn(machine))
+            Warn(parameter, $"'{parameter.Name}', a parameter of its primary constructor,", "store it in a member with [State]");
+        foreach (IPropertySymbol property in machine.GetMembers().OfType<IPropertySymbol>().Where(static property =>
+            property is { IsPartialDefinition: true, IsStatic: false, IsIndexer: false }
+            && PartialProperties.MayHaveField(property)
+            && !HoldsState(property)))
+            Warn(property, $"the partial property '{property.Name}'", "mark it [State], or [Transient] if it can be computed again");
+
+        void Warn(ISymbol symbol, string what, string remedy) =>
+            defects.Warn(DefectKind.LostData, symbol.FirstLocation(), machine.Name, $"loses {what} at every restart; {remedy}");
     }
 
     /// <summary>Whether a member is an instance field, an automatic property, or a property with [State] or [Transient].</summary>

@@ -9,11 +9,12 @@ public sealed class HiddenCollectionTests
     [InlineData(
         "[State] private ICollection<string> _a = []; [Command] public void Import(List<string> names) => _a = ⟦names.ToHashSet()⟧;")]
     [InlineData(
-        "[State] private ICollection<string> _a = new HashSet<string>(); "
+        "[State] private ICollection<string> _a = ⟦new HashSet<string>()⟧; "
         + "[Command] public void Import(List<string> names) => _a = ⟦names⟧;")]
     [InlineData(
-        "[State] private ICollection<string> _a = new HashSet<string>(); "
+        "[State] private ICollection<string> _a = ⟦new HashSet<string>()⟧; "
         + "[Command] public void Import(List<string> names) => _a = ⟦[.. names]⟧;")]
+    [InlineData("[State] private readonly ICollection<string> _a = ⟦new HashSet<string>()⟧;")]
     [InlineData("[State] private ICollection<int> _a; public M() => _a = ⟦new HashSet<int>()⟧;")]
     [InlineData("[State] private readonly IList<int> _a = ⟦new int[9]⟧;")]
     [InlineData(
@@ -42,8 +43,9 @@ public sealed class HiddenCollectionTests
     [Theory]
     [InlineData("[State] private ICollection<string> _a = []; [Command] public void Import(List<string> names) => _a = names;")]
     [InlineData(
-        "[State] private ICollection<string> _a = new HashSet<string>(); "
+        "[State] private ISet<string> _a = new HashSet<string>(); "
         + "[Command] public void Import(List<string> names) => _a = names.ToHashSet();")]
+    [InlineData("[State] private readonly ICollection<int> _a = new SortedSet<int>();")]
     [InlineData("[State] private ICollection<string> _a = []; [Command] public void Import(ICollection<string> names) => _a = names;")]
     [InlineData("[State] private readonly ISet<string> _a = new SortedSet<string>(StringComparer.Ordinal);")]
     [InlineData("[State] private IReadOnlyCollection<string> _a = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { \"root\" };")]
@@ -67,6 +69,25 @@ public sealed class HiddenCollectionTests
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Source(members));
 
     [Theory]
+    [InlineData("class Team { public ICollection<string> Names { get; set; } = ⟦new HashSet<string>()⟧; }", "new()")]
+    [InlineData("class Team { public IList<int>? Ids { get; set; } }", "new() { Ids = ⟦new int[9]⟧ }")]
+    [InlineData("class Base { public ISet<int> Ids { get; set; } = ⟦new SortedSet<int>()⟧; } class Team : Base;", "new()")]
+    [InlineData("record Team(IReadOnlySet<int> Ids);", "new(⟦FrozenSet<int>.Empty⟧)")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦new HashSet<string>(StringComparer.OrdinalIgnoreCase)⟧)")]
+    public Task A_collection_within_an_object_of_the_state_is_reported(string type, string value) =>
+        Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1022", SourceWithTeam(type, value));
+
+    [Theory]
+    [InlineData("class Team { public ICollection<string> Names { get; set; } = []; }", "new() { Names = new List<string>() }")]
+    [InlineData("record Team(IReadOnlyList<int> Ids);", "new(new int[9])")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(new HashSet<string>(StringComparer.Ordinal))")]
+    [InlineData("class Team(IList<int> ids) { public IList<int> Ids { get; } = [.. ids]; }", "new(new int[9])")]
+    [InlineData("record Team(int Id) { [MessagePack.IgnoreMember] public IList<int> Spare { get; set; } = new int[9]; }", "new(1)")]
+    [InlineData("record Team(int Id); record Other(IList<int> Ids);", "new(new Other(new int[9]).Ids.Count)")]
+    public Task A_collection_that_is_restored_alike_or_is_no_state_is_not_reported(string type, string value) =>
+        Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), SourceWithTeam(type, value));
+
+    [Theory]
     [InlineData(
         "[State] private readonly IList<int> _a = ⟦new int[9]⟧;",
         "'_a' holds an int[], which a snapshot can't refill; declare the member with the type of its collection (M._a)")]
@@ -76,6 +97,9 @@ public sealed class HiddenCollectionTests
         + "declare the member with the type of its collection (M._a)")]
     public Task The_message_names_the_type_that_a_restore_would_create(string members, string message) =>
         Diagnosis.ReportsAsync(new DeterminismAnalyzer(), "RSM1022", message, Source(members));
+
+    private static string SourceWithTeam(string type, string value) =>
+        Source($"[State] private Team? _team; [Command] public void Found() => _team = {value};") + type;
 
     private static string Source(string members) =>
         "using System.Collections.Frozen; using System.Collections.Immutable; [ReplicatedStateMachine(\"m\")] partial class M { "

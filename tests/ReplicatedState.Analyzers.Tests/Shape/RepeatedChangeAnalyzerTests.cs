@@ -9,6 +9,11 @@ public sealed class RepeatedChangeAnalyzerTests
         public sealed partial class M { [State] private Thing? _thing; [Command] public void Put(Thing thing) => _thing = thing; }
         """;
 
+    private const string StateOnlyMachine = """
+        [ReplicatedStateMachine("m")]
+        public sealed partial class M { [State] private Thing? _thing; [Command] public void Renew() => _thing = new(); }
+        """;
+
     [Theory]
     [InlineData("public sealed class Thing(⟦decimal value⟧) { public decimal Value { get; } = value * 1.2m; }")]
     [InlineData("public sealed class Thing { public Thing(⟦string name⟧) { Name = name + \"!\"; } public string Name { get; } }")]
@@ -49,6 +54,52 @@ public sealed class RepeatedChangeAnalyzerTests
         + "throw new ArgumentException($\"Bad: {value}\"); } } }")]
     public Task Constructors_and_setters_that_only_assign_are_not_reported(string type) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{Machine}");
+
+    [Theory]
+    [InlineData("public sealed class Thing { public int N { get => field; ⟦set => field = value + 1;⟧ } }")]
+    [InlineData(
+        "public sealed class Thing { public int Capacity { get; set; } "
+        + "public int Level { get => field; ⟦set => field = Math.Min(value, Capacity);⟧ } }")]
+    [InlineData("public sealed class Thing { public int List { get; set; } public int? Price { ⟦get => field ?? List;⟧ set; } }")]
+    [InlineData("public sealed class Thing { public int A { get; set; } public int? B { ⟦get => field ??= this.A;⟧ set; } }")]
+    [InlineData("public class Base { public int Points { ⟦get => field + 5;⟧ set; } } public sealed class Thing : Base;")]
+    [InlineData(
+        "public class Base { public virtual int A { get; set; } } "
+        + "public sealed class Thing : Base { public override int A { get => base.A; ⟦set => base.A = value + 1;⟧ } }")]
+    public Task Accessors_that_give_a_restored_object_another_value_are_reported(string type) =>
+        Diagnosis.FindsAsync(new RepeatedChangeAnalyzer(), "RSM0025", $"{type}\n{StateOnlyMachine}");
+
+    [Theory]
+    [InlineData("public sealed class Thing { public int N { get; set => field = value + 1; } }")]
+    [InlineData("public sealed class Thing { public int N { get => field; set => field = Math.Max(value, 0); } }")]
+    [InlineData("public sealed class Thing { public int A { get; set; } public int N { get; set => field = Math.Min(value, A); } }")]
+    [InlineData("public sealed class Thing { public int A { get; set; } public int N { get => field; set { field = value; A = 0; } } }")]
+    [InlineData("public sealed class Thing { public int A { get; set; } public int N { get => field; set { field = value; A++; } } }")]
+    [InlineData(
+        "public sealed class Thing { public int Length { get; set; } "
+        + "public string? N { get => field; set => field = value?.Length > 9 || value.Length < 2 ? null : value; } }")]
+    [InlineData(
+        "public sealed class Thing { public int Id { get; set; } "
+        + "public string N { get => field ?? throw new InvalidOperationException($\"{Id} has no {nameof(N)}\"); set; } }")]
+    [InlineData("public sealed class Thing { public int A { get; set; } [MessagePack.IgnoreMember] public int? B => field ??= A; }")]
+    public Task Accessors_that_a_restore_skips_or_can_repeat_are_not_reported(string type) =>
+        Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{StateOnlyMachine}");
+
+    [Theory]
+    [InlineData("[State] public int N { get => field; ⟦private set => field = value + 1;⟧ }")]
+    [InlineData("[State] private int _list; [State] public int? Price { ⟦get => field ?? _list;⟧ private set; }")]
+    public Task Accessors_that_give_a_restored_machine_another_value_are_reported(string members) => Diagnosis.FindsAsync(
+        new RepeatedChangeAnalyzer(),
+        "RSM0025",
+        $"[ReplicatedStateMachine(\"m\")] public sealed partial class M {{ {members} [Command] public void Do() {{ }} }}");
+
+    [Fact]
+    public Task A_setter_of_the_machine_beside_an_automatic_getter_is_not_reported() => Diagnosis.IsSilentAsync(
+        new RepeatedChangeAnalyzer(),
+        """
+        [ReplicatedStateMachine("m")]
+        public sealed partial class M { [State] public int N { get; private set => field = value + 1; } [Command] public void Do() { } }
+        """);
 
     [Fact]
     public Task The_constructor_of_a_type_used_only_in_state_is_not_reported() => Diagnosis.IsSilentAsync(

@@ -57,6 +57,7 @@ public sealed class MissingMembersTests
         """{"a": 1}""",
         "92 01 00")]
     [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
+    [InlineData("record R() : S(0); public record S(int? B)", "{}", "91 00")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
     [InlineData("record R(int? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -167,6 +168,10 @@ public sealed class MissingMembersTests
         "record R(int A) : S(5); public record S(int B)", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
         "class R { public R(int a) { A = a; B = 5; } public int A { get; } public int B { get; init; } }",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData(
+        "record R : S { public R(int a) { A = a; if (a < 0) B = 0; } public int A { get; } } public record S(int B = 4)",
         """{"a": 1}""",
         "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("class R { public int A { get; set; } }", "{}", "lacks 'a', a whole number from -2147483648 to 2147483647")]

@@ -1,0 +1,48 @@
+using ReplicatedState.Analyzers.Shape;
+
+namespace ReplicatedState.Analyzers.Tests.Shape;
+
+/// <summary>The compiler declares fields for captured parameters and partial properties, which no snapshot contains.</summary>
+public sealed class UnsavedFieldTests
+{
+    private const string Head = "[ReplicatedStateMachine(\"m\")] public sealed partial class M";
+
+    [Theory]
+    [InlineData("public class Base(int n) { public int Next() => ++n; } public class Thing() : Base(0) { public int Id { get; set; } }")]
+    [InlineData(
+        "public class Base(List<int> n) { public void Put(int item) => n.Add(item); } "
+        + "public class Thing() : Base([]) { public int Id { get; set; } }")]
+    [InlineData(
+        "public class Base(int n) { public int Number => n; } "
+        + "public class Thing : Base { public Thing() : base(0) { } public Thing(int n) : base(n) { } public int Id { get; set; } }")]
+    public Task A_parameter_of_a_base_class_that_a_restore_loses_is_reported(string types) => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "Thing loses 'n', a parameter of the primary constructor of Base, at every call and restart; store it in a public property",
+        $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} {types}");
+
+    [Theory]
+    [InlineData("public class Base(int n) { public int Legs => n; } public class Thing(int id) : Base(4) { public int Id { get; } = id; }")]
+    [InlineData("public class Base(int n) { public int N { get; set; } = n; } public class Thing() : Base(0);")]
+    [InlineData(
+        "public class Base(int n) { public int Legs => n; public static int Next(int n) => ++n; } "
+        + "public class Thing() : Base(4) { public int Id { get; set; } }")]
+    public Task A_parameter_that_is_stored_or_never_changes_is_not_reported(string types) => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} {types}");
+
+    [Fact]
+    public Task A_parameter_of_the_machine_that_a_command_changes_is_reported() => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "M loses 'n', a parameter of its primary constructor, at every restart; store it in a member with [State]",
+        Head + "(int ⟦n⟧, int step) { public M() : this(0, 1) { } [Command] public int Take() => n += step; }");
+
+    [Fact]
+    public Task A_partial_property_of_the_machine_that_is_no_state_is_reported() => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "M loses the partial property 'N' at every restart; mark it [State], or [Transient] if it can be computed again",
+        Head + " { private partial int ⟦N⟧ { get; set; } private partial int N { get => field; set => field = value; } "
+        + "[State] private partial int S { get; set; } private partial int S { get => field; set => field = value; } "
+        + "[Command] public int Take() => ++N; }");
+}
