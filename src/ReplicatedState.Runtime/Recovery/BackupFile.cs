@@ -127,6 +127,13 @@ internal sealed record SavedGroup(string Name, StoredSnapshot Snapshot, BackupPa
     /// <summary>The entries after the snapshot.</summary>
     public IEnumerable<Entry> Entries => AllEntries.SkipWhile(entry => entry.Index <= Snapshot.Header.Meta.Index);
 
+    /// <summary>The version that is in effect after an entry.</summary>
+    public EffectiveVersion VersionAt(ulong index) => Entries
+        .Where(entry => entry.Kind == EntryKind.Version && entry.Index <= index)
+        .Aggregate(
+            new EffectiveVersion(Snapshot.Header.MachineVersion, Snapshot.Header.BehaviorLevel),
+            static (version, entry) => version.RaisedTo(EffectiveVersion.Decode(VersionPayload.Read(entry.Payload.Span))));
+
     /// <summary>The range from the snapshot to the last entry that is kept.</summary>
     public SavedRange ReadRange(Func<Entry, bool> isKept) =>
         SavedRange.At(Name, Snapshot.Header) is var range && Entries.TakeWhile(isKept).LastOrDefault() is { Index: > 0 } last

@@ -139,11 +139,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
         GroupGenesis old = group.Genesis;
         EarlierSecret? inUse = old.Earlier?.LastIndex > snapshot.Meta.Index ? old.Earlier : null;
         // The records may order a later version. That would repeat the very migration that the restore is to undo.
-        int inEffect = saved.Entries
-            .Where(entry => entry.Kind == EntryKind.Version && entry.Index <= last)
-            .Select(static entry => EffectiveVersion.Decode(VersionPayload.Read(entry.Payload.Span)).Machine)
-            .Append(snapshot.MachineVersion)
-            .Max();
+        int inEffect = saved.VersionAt(last).Machine;
         return group with
         {
             Genesis = old with

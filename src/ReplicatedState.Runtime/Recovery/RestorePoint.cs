@@ -40,7 +40,12 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             throw new InvalidSnapshotException(
                 $"The backup can't restore {this}: that entry is of {BackupSummary.TimeOf(lastMs)}, and the snapshot of '{later.Name}' "
                 + $"is of {BackupSummary.TimeOf(later.FirstMs)}. Name an earlier backup's file, or a later index.");
-        return [.. backup.Groups.Skip(1).Select(group => group.Name == named?.Name ? named : group.ReadRange(IsInTime))];
+        SavedRange[] kept = [.. backup.Groups.Skip(1).Select(group => group.Name == named?.Name ? named : group.ReadRange(IsInTime))];
+
+        // A mistyped date would otherwise give an empty cluster.
+        if (TimeMs is not null && kept.All(static range => range.LastMs == 0) && backup.Summary.Groups.Any(static all => all.LastMs > 0))
+            throw new InvalidSnapshotException($"The backup can't restore {this}: that is before the first entry of every machine.");
+        return kept;
 
         bool IsInTime(Entry entry) => entry.LogTimeMs <= lastMs;
     }
@@ -50,13 +55,14 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     /// <remarks>Where several have the point, those that <paramref name="canOpen"/> accepts come first.</remarks>
     public ListedBackup[] Choose(IReadOnlyList<ListedBackup> all, Func<ListedBackup, bool>? canOpen = null)
     {
+        all = [.. all.Where(backup => !HasRetiredMachine(backup.Summary!, all.Last(newest => IsOfCluster(newest, backup)).Summary!))];
         ListedBackup[][] found =
             [.. all.GroupBy(static backup => backup.Summary!.Cluster, (_, own) => ChooseInCluster([.. own])).OfType<ListedBackup[]>()];
         if (found is [var only])
         {
             if (canOpen is null || only.All(canOpen) || (TimeMs is null && Index is null))
                 return only;
-            return ChooseInCluster([.. all.Where(backup => backup.Summary!.Cluster == only[0].Summary!.Cluster).Where(canOpen)]) ?? only;
+            return ChooseInCluster([.. all.Where(backup => IsOfCluster(backup, only[0])).Where(canOpen)]) ?? only;
         }
 
         // After a loss of all disks, the newest backup may be that of nodes that have formed an empty cluster.
@@ -71,6 +77,15 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     }
 
     public override string ToString() => TimeMs is { } time ? BackupSummary.TimeOf(time) : $"index {Index}";
+
+    private static bool IsOfCluster(ListedBackup backup, ListedBackup other) => backup.Summary!.Cluster == other.Summary!.Cluster;
+
+    /// <summary>Whether the index would be that of an earlier machine. Its successor counts from 1 again.</summary>
+    private bool HasRetiredMachine(BackupSummary backup, BackupSummary newest) =>
+        Index is not null && NumberIn(backup) is { } number && NumberIn(newest) is { } current && number != current;
+
+    private uint? NumberIn(BackupSummary backup) =>
+        backup.Groups.FirstOrDefault(group => Group is null ? backup.Groups.Count == 1 : group.Name == Group)?.Group;
 
     private ListedBackup[]? ChooseInCluster(ListedBackup[] backups)
     {

@@ -75,7 +75,7 @@ internal static class BackupReport
             to.WriteLine(Printer.Plain($"encrypted with the key {key}"));
         to.WriteLine();
         var table = new Table("GROUP", "MACHINE", "VERSION", "LEVEL", "INDEX", "TERM", "SIZE", "LOG TO");
-        string[] columns = ["name", "machine", "machine_version", "behavior_level", "index", "term", "size", "last_index"];
+        string[] columns = ["name", "machine", "last_machine_version", "last_behavior_level", "index", "term", "size", "last_index"];
         foreach (JsonNode group in backup.Items("groups"))
             table.Add([.. columns.Select(column => group[column])]);
         table.Write(to);
@@ -94,6 +94,10 @@ internal static class BackupReport
         JsonObject json = ToJson(group.Snapshot);
         json.Insert(0, "name", group.Name);
         json["last_index"] = group.Log is null ? null : summary.Groups.First(range => range.Name == group.Name).LastIndex;
+
+        // The log may activate more than the snapshot has, and a binary needs that to restore the backup.
+        EffectiveVersion last = group.VersionAt(ulong.MaxValue);
+        (json["last_machine_version"], json["last_behavior_level"]) = (last.Machine, last.Level);
         return json;
     }
 

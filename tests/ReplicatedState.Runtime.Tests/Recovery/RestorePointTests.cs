@@ -61,6 +61,31 @@ public sealed class RestorePointTests
         Assert.Contains("2 clusters", Assert.Throws<InvalidSnapshotException>(() => new RestorePoint().Choose(mixed)).Message);
     }
 
+    [Theory]
+    [InlineData("counters", "counters")]
+    [InlineData(null, "counters")]
+    [InlineData(null, "successor")]
+    public void An_index_is_that_of_the_current_machine_and_not_of_a_retired_one(string? group, string successor)
+    {
+        ListedBackup[] folder = [Listed("retired", new(1, "counters", 1, 0, 9, 900)), Listed("current", new(2, successor, 1, 0, 4, 2000))];
+
+        Assert.Equal([folder[1]], new RestorePoint(Index: 3, Group: group).Choose(folder));
+        Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(Index: 8, Group: group).Choose(folder));
+        Assert.Equal([folder[0]], new RestorePoint(TimeMs: 800).Choose(folder));
+
+        static ListedBackup Listed(string name, SavedRange range) =>
+            new(name, 0, new BackupSummary(Guid.Empty, "", "n1", range.LastMs, IsStale: false, KeyId: null, [range]), null);
+    }
+
+    [Fact]
+    public void A_moment_before_the_first_entry_is_refused()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        cluster.Issue("a");
+
+        Assert.Contains("before the first entry", Refusal(cluster.Save(), new RestorePoint(TimeMs: 1)));
+    }
+
     [Fact]
     public void Backups_from_before_and_after_a_forced_recovery_are_not_joined()
     {
