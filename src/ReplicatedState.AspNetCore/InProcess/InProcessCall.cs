@@ -16,6 +16,7 @@ internal sealed class InProcessCall : NodeRequest
     private static readonly object Cancelled = new();
     private readonly PayloadSlab _own = new(new byte[OwnBytes]);
     private EndpointReply _reply;
+    private CancellationToken _withdrawal;
 
     /// <summary>
     /// Null until the caller waits, then its <see cref="PendingReply"/>. Whoever replaces that with <see cref="Answered"/> or
@@ -23,7 +24,7 @@ internal sealed class InProcessCall : NodeRequest
     /// </summary>
     private object? _waiter;
 
-    internal override bool IsAbandoned => Volatile.Read(ref _waiter) == Cancelled;
+    internal override bool IsAbandoned => Volatile.Read(ref _waiter) == Cancelled || _withdrawal.IsCancellationRequested;
 
     /// <summary>Sends an attempt. If the node answers at once, as for a local query, the caller continues on its own thread.</summary>
     public static ValueTask<EndpointReply> SendAsync(in ClientRequest request, IRequestSink node, IClock clock, CancellationToken token)
@@ -79,6 +80,7 @@ internal sealed class InProcessCall : NodeRequest
         Caller = request.Caller ?? "anonymous";
         TraceParent = request.TraceParent;
         InPages = request.InPages;
+        _withdrawal = request.Withdrawal;
         Cursor = request.Cursor;
         Page = request.Page;
         DeadlineMs = request.Timeout > TimeSpan.Zero ? clock.MonotonicMs + (long)request.Timeout.TotalMilliseconds : long.MaxValue;
@@ -93,7 +95,7 @@ internal sealed class InProcessCall : NodeRequest
     private EndpointReply TakeReply()
     {
         EndpointReply reply = _reply;
-        (_reply, _waiter) = (default, null);
+        (_reply, _waiter, _withdrawal) = (default, null, default);
         ObjectPool<InProcessCall>.Return(this, PooledMax);
         return reply;
     }

@@ -73,6 +73,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
                 Machine = route.Machine,
                 Consistency = _consistency,
                 InPages = InPages,
+                Withdrawal = InPages ? cancellationToken : default,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
                 Timeout = timeout,

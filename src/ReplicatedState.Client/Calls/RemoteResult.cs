@@ -64,8 +64,9 @@ internal sealed class RemoteResult(CallEnvironment environment, IClientEndpoint 
         {
             _next = null;
             throw new ResultInterruptedException(
-                $"The result was interrupted after {_delivered} items: {failure.Message} Only the node {node.Address} has the remaining "
-                + "pages, because all pages come from one applied index. Repeat the query to get the complete result.",
+                $"The result was interrupted after {_delivered} items: {failure.Message.TrimEnd('.')}. "
+                + $"Only the node {node.Address} has the remaining pages, because all pages come from one applied index. "
+                + "Repeat the query to get the complete result.",
                 _delivered,
                 failure);
         }

@@ -14,6 +14,12 @@ internal sealed partial class CallStream
         (pending.Owner as CallStream)?.Cancel(pending, token);
     };
 
+    private static readonly Action<object?, CancellationToken> OnWithdrawn = static (state, _) =>
+    {
+        var pending = (PendingReply)state!;
+        (pending.Owner as CallStream)?.Withdraw(pending);
+    };
+
     private readonly List<ulong> _overdue = [];
     private readonly ITimer _sweep;
     private long _silentAt;
@@ -29,12 +35,26 @@ internal sealed partial class CallStream
         return true;
     }
 
+    private bool IsWaiting(PendingReply pending) =>
+        _pending.TryGetValue(pending.Id, out PendingReply? found) && ReferenceEquals(found, pending);
+
+    private void Withdraw(PendingReply pending)
+    {
+        lock (_gate)
+        {
+            if (!IsWaiting(pending) || !TryWithdraw(pending))
+                return;
+        }
+
+        _signal.Set();
+    }
+
     private void Cancel(PendingReply pending, CancellationToken token)
     {
         bool isWithdrawn;
         lock (_gate)
         {
-            if (!_pending.TryGetValue(pending.Id, out PendingReply? found) || !ReferenceEquals(found, pending))
+            if (!IsWaiting(pending))
                 return;
             _pending.Remove(pending.Id);
             NoteAbandoned(pending.Id);

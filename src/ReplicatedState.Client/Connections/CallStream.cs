@@ -230,7 +230,10 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
         }
 
-        pending.Watch(OnCancelled, cancellationToken);
+        if (cancellationToken.CanBeCanceled)
+            pending.Watch(OnCancelled, cancellationToken);
+        else
+            pending.Watch(OnWithdrawn, request.Withdrawal);
     }
 
     private ulong Append(in ClientRequest request)

@@ -54,6 +54,9 @@ public readonly struct ClientRequest
     /// </summary>
     public TimeSpan Timeout { get; init; }
 
+    /// <summary>Paged queries: when this is cancelled, the node needn't run the query. The attempt still ends with its reply.</summary>
+    internal CancellationToken Withdrawal { get; init; }
+
     /// <summary>Forwarded calls: the largest result or page that the call's client accepts, in bytes; 0 for no further limit.</summary>
     internal uint ResultSizeMax { get; init; }
 }

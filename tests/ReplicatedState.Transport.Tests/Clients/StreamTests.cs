@@ -38,6 +38,28 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_cancelled_paged_query_is_withdrawn_and_a_result_that_was_under_way_is_released()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await StartAsync(node);
+        await using ReplicatedStateClient client = ClientOf(host);
+        using var cancellation = new CancellationTokenSource();
+        await using IAsyncEnumerator<ReplyBuffer> pages =
+            client.Machine().QueryPagesAsync(Call.Of("all"), default, cancellation.Token).GetAsyncEnumerator();
+        Task<bool> first = pages.MoveNextAsync().AsTask();
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the query has arrived");
+        NodeRequest query = node.Kept.Single();
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        await Wait.UntilAsync(() => query.IsAbandoned, "the query is withdrawn");
+        query.Payload.Release();
+        query.Complete(new NodeReply { Status = ReplyStatus.Ok, Cursor = 9 });
+        await Wait.UntilAsync(() => node.Requests.Any(asked => asked is { Kind: RequestKind.Page, Cursor: 9, Page: 0 }), "it is released");
+    }
+
+    [Fact]
     public async Task A_rejection_whose_text_exceeds_the_message_size_arrives_shortened()
     {
         string text = new('€', 2_000_000);
