@@ -12,6 +12,9 @@ internal interface IProcessMemory
     /// <summary>The size of the managed objects, with the garbage.</summary>
     long HeapBytes { get; }
 
+    /// <summary>The part of <see cref="HeapBytes"/> in large arrays. Collects the youngest generation, which updates the figure.</summary>
+    long MeasureLargeBytes();
+
     /// <summary>False while the application has asked the garbage collector to avoid pauses.</summary>
     bool AllowsPause { get; }
 

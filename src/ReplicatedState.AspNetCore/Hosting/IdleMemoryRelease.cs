@@ -20,6 +20,9 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Above this multiple of the limit, nothing is tried: .NET may make a background collection a blocking one.</summary>
     private const int GarbageTimesMax = 2;
 
+    /// <summary>Large arrays, such as the buffers of large commands, count this many times less: they are only copied.</summary>
+    private const int LargeBytesDivisor = 8;
+
     private TimeSpan _cpuTime = process.CpuTime;
     private long _allocatedAtRelease;
     private long _allocatedAtCollection;
@@ -35,7 +38,7 @@ internal sealed partial class IdleMemoryRelease(
         _cpuTime = process.CpuTime;
         if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad(_allocatedAtRelease) || !process.AllowsPause)
             return;
-        long heapBytes = process.HeapBytes;
+        long heapBytes = WeighHeap();
         if (heapBytes <= HeapBytesLimit)
         {
             Release();
@@ -59,6 +62,15 @@ internal sealed partial class IdleMemoryRelease(
         using CancellationTokenRegistration stop = stoppingToken.Register(timer.Dispose);
         while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
             OnIntervalEnded();
+    }
+
+    private long WeighHeap()
+    {
+        long all = process.HeapBytes;
+        if (all <= HeapBytesLimit || all > LargeBytesDivisor * GarbageTimesMax * HeapBytesLimit)
+            return all;
+        long large = process.MeasureLargeBytes();
+        return process.HeapBytes - large + (large / LargeBytesDivisor);
     }
 
     private bool IsAfterLoad(long allocatedBefore) => process.AllocatedBytes - allocatedBefore >= AllocatedBytesMin;

@@ -6,6 +6,8 @@ namespace ReplicatedState.AspNetCore.Hosting;
 /// <summary>The memory of this process.</summary>
 internal sealed partial class ProcessMemory : IProcessMemory
 {
+    private const int LargeObjectGeneration = 3;
+
     public TimeSpan CpuTime => Environment.CpuUsage.TotalTime;
 
     public long AllocatedBytes => GC.GetTotalAllocatedBytes();
@@ -13,6 +15,13 @@ internal sealed partial class ProcessMemory : IProcessMemory
     public long HeapBytes => GC.GetTotalMemory(forceFullCollection: false);
 
     public bool AllowsPause => GCSettings.LatencyMode is GCLatencyMode.Batch or GCLatencyMode.Interactive;
+
+    public long MeasureLargeBytes()
+    {
+        GC.Collect(0);
+        GCGenerationInfo large = GC.GetGCMemoryInfo().GenerationInfo[LargeObjectGeneration];
+        return large.SizeAfterBytes - large.FragmentationAfterBytes;
+    }
 
     public void CollectInBackground()
     {

@@ -74,6 +74,19 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         Assert.Equal(1, _process.Releases);
     }
 
+    [Theory]
+    [InlineData(392, 0, 1)]
+    [InlineData(400, 1, 0)]
+    [InlineData(912, 0, 0)]
+    public void Large_arrays_count_an_eighth(long largeMebibytes, int collections, int releases)
+    {
+        (_process.HeapBytes, _process.LargeBytes) = ((largeMebibytes + 15) << 20, largeMebibytes << 20);
+
+        _release.OnIntervalEnded();
+
+        Assert.Equal((collections, releases), (_process.Collections, _process.Releases));
+    }
+
     [Fact]
     public void An_application_that_avoids_pauses_gets_none()
     {
@@ -109,11 +122,15 @@ public sealed class IdleMemoryReleaseTests : IDisposable
 
         public long HeapBytes { get; set; }
 
+        public long LargeBytes { get; set; }
+
         public bool AllowsPause { get; set; } = true;
 
         public int Releases { get; private set; }
 
         public int Collections { get; private set; }
+
+        public long MeasureLargeBytes() => LargeBytes;
 
         public void CollectInBackground() => Collections++;
 
