@@ -108,7 +108,7 @@ internal sealed class StatusMetrics(
         Gauge("snapshot.last_index", null, "The index of the newest snapshot", PerGroup(g => g.SnapshotIndex));
         Gauge("snapshot.size", "By", "Size of the newest snapshot's file",
             PerGroup(g => disk.Sizes.Newest.TryGetValue(g.Group.Value, out FileInfo? file) ? DataSizes.LengthOf(file) : 0));
-        Gauge("snapshot.failing", null, "1 if a snapshot can't be read back or doesn't fit, so that the log grows",
+        Gauge("snapshot.failing", null, "1 if a snapshot couldn't be read back or didn't fit, so that the log grows",
             PerGroup(g => Flag(g.SnapshotTrouble is not null)));
         Gauge("backup.age", "s", "Time since the newest backup in this node's target began", OfNode(_ => backups.AgeMs / 1000.0));
         Gauge("backup.failing", null, "1 if a scheduled backup has failed here, and no node has made up for it",

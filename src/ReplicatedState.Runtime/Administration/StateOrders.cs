@@ -16,8 +16,10 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
             if (comparison.Differing.Count > 0)
                 return AdministrationOutcome.Refuse(
                     AdministrationRefusal.Rejected,
-                    $"At entry {comparison.Index} of the group '{status.Name}' the states differ: {Join(comparison.Equal)} agree, "
-                    + $"{Join(comparison.Differing)} don't, or aren't trusted.");
+                    $"At entry {comparison.Index} of the group '{status.Name}' the states differ. "
+                    + $"Equal to that of the leader {node.Options.Name}: {Join(comparison.Equal)}. "
+                    + $"Different, or not trusted: {Join(comparison.Differing)}. "
+                    + "The leader may be the wrong one: those that differ from a majority go into quarantine.");
             if (comparison.Silent.Count == 0)
                 return AdministrationOutcome.Done(
                     $"At entry {comparison.Index} of the group '{status.Name}' all states are equal: {Join(comparison.Equal)}.",

@@ -35,6 +35,9 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     public void OnSnapshotFlawed(ulong index, string flaw) => Post(ShardMail.SnapshotFlawed(replica, index, flaw));
 
     /// <inheritdoc/>
+    public void OnSnapshotUnfitting(ulong index) => Post(ShardMail.SnapshotUnfitting(replica, index));
+
+    /// <inheritdoc/>
     public void OnSnapshotOffered(ulong index) => replica.Parts.CatchingUp.OnSnapshotOffered(index);
 
     /// <inheritdoc/>

@@ -109,6 +109,8 @@ internal sealed class GroupReplica
         Parts.Loans.LetIdleWorkerGo(nowMs);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
+        else if (Parts.CatchingUp.IsQuestionDue(nowMs))
+            Parts.Reads.AskForIndex(_core);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
         Parts.Status.OnTick(nowMs);
     }

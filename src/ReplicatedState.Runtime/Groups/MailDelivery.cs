@@ -37,6 +37,10 @@ internal static class MailDelivery
                 parts.Capture.OnFlawed(mail.Number, (string)mail.Subject!);
                 replica.Publish();
                 break;
+            case ShardMailKind.SnapshotUnfitting:
+                parts.Capture.OnUnfitting(mail.Number);
+                replica.Publish();
+                break;
             case ShardMailKind.SnapshotReceived:
                 parts.Installation.OnReceived((ReceivedSnapshot)mail.Subject!);
                 break;

@@ -33,6 +33,9 @@ internal enum ShardMailKind : byte
     /// <summary>A snapshot of the own state couldn't be read back and was not kept.</summary>
     SnapshotFlawed,
 
+    /// <summary>A snapshot of the own state was larger than the free space and was not written.</summary>
+    SnapshotUnfitting,
+
     /// <summary>A snapshot arrived from another node, whole and durable.</summary>
     SnapshotReceived,
 
@@ -97,8 +100,8 @@ internal readonly struct ShardMail
     public object? Subject { get; private init; }
 
     /// <summary>
-    /// Persisted: the token. SnapshotFlawed, SnapshotLost: the index. Unreachable, SnapshotSent, Report, Verdict: the node. Activate: the
-    /// version.
+    /// Persisted: the token. SnapshotFlawed, SnapshotUnfitting, SnapshotLost: the index. Unreachable, SnapshotSent, Report, Verdict: the
+    /// node. Activate: the version.
     /// </summary>
     public ulong Number { get; private init; }
 
@@ -127,6 +130,9 @@ internal readonly struct ShardMail
 
     public static ShardMail SnapshotFlawed(GroupReplica replica, ulong index, string flaw) =>
         new() { Kind = ShardMailKind.SnapshotFlawed, Replica = replica, Number = index, Subject = flaw };
+
+    public static ShardMail SnapshotUnfitting(GroupReplica replica, ulong index) =>
+        new() { Kind = ShardMailKind.SnapshotUnfitting, Replica = replica, Number = index };
 
     public static ShardMail SnapshotReceived(GroupReplica replica, ReceivedSnapshot snapshot) =>
         new() { Kind = ShardMailKind.SnapshotReceived, Replica = replica, Subject = snapshot };

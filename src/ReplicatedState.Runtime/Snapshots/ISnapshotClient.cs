@@ -23,6 +23,9 @@ internal interface ISnapshotClient
     /// <summary>A captured state couldn't be read back and was not kept.</summary>
     void OnSnapshotFlawed(ulong index, string flaw);
 
+    /// <summary>A captured state was larger than the free space and was not written.</summary>
+    void OnSnapshotUnfitting(ulong index);
+
     /// <summary>Another node offers a snapshot at this index.</summary>
     void OnSnapshotOffered(ulong index);
 

@@ -96,7 +96,9 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
 
         SnapshotReceiver receiver = files.Receive(offer.Group, offer.Position, offer.Bytes, offer.Sha256);
-        long awaited = _incoming.Sum(static other => MissingBytes(other.Receiver));
+        long awaited = _incoming
+            .Where(other => node.Clock.MonotonicMs - other.HeardAtMs < SnapshotSender.GiveUpAfterMs)
+            .Sum(static other => MissingBytes(other.Receiver));
         if (MissingBytes(receiver) + awaited > space.FreeBytes - space.LowBytes)
         {
             receiver.Dispose();
@@ -156,7 +158,9 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         if (chunk.Content.Length > incoming.ChunkBytes)
             throw new InvalidSnapshotException(
                 $"A snapshot was announced in chunks of {incoming.ChunkBytes} bytes, and one at {chunk.Bytes} has {chunk.Content.Length}.");
-        if (space.Refusal is { } lowSpace)
+
+        // A transfer that still fits goes on: its end frees the older snapshot and the log.
+        if (space.Refusal is { } lowSpace && MissingBytes(incoming.Receiver) > space.FreeBytes / 2)
         {
             Forget(chunk.Group);
             Answer(from, chunk, SnapshotMessageKind.Refused, 0, lowSpace);
@@ -169,6 +173,8 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
 
     private void Continue(ISnapshotClient client, Incoming incoming, in SnapshotMessage message)
     {
+        incoming.HeardAtMs = node.Clock.MonotonicMs;
+
         // Sent also when the file is complete, so that the sender waits while it is checked.
         Answer(incoming.From, message, SnapshotMessageKind.Progress, incoming.Receiver.ReceivedBytes, "");
         if (incoming.Receiver.ReceivedBytes < incoming.Receiver.SizeBytes)
@@ -214,5 +220,8 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
     }
 
     private sealed record Incoming(
-        GroupId Group, RaftId From, ulong Transfer, ulong Term, int ChunkBytes, LogPosition Position, SnapshotReceiver Receiver);
+        GroupId Group, RaftId From, ulong Transfer, ulong Term, int ChunkBytes, LogPosition Position, SnapshotReceiver Receiver)
+    {
+        public long HeardAtMs { get; set; }
+    }
 }

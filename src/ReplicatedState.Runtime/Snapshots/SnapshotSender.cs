@@ -17,8 +17,10 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     /// <summary>How often the transfers are checked while no message arrives.</summary>
     public const int PumpIntervalMs = 50;
 
+    /// <summary>A transfer ends after this time without progress.</summary>
+    public const int GiveUpAfterMs = 30_000;
+
     private const int WindowChunks = 8;
-    private const int GiveUpAfterMs = 30_000;
     private const int LogEveryMs = 10_000;
     private const int PauseAfterRefusalMs = 5000;
     private readonly int _chunkBytes = Math.Min(node.Options.Transport.SnapshotChunkBytes, node.Options.Transport.MaxMessageSize / 2);
@@ -103,8 +105,15 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         if (_refusals.TryGetValue((request.Client.Id, request.To), out (string, long AtMs) refused)
             && nowMs - refused.AtMs < PauseAfterRefusalMs)
             return false;
-        return _transfers.Count < node.Options.Transport.SnapshotTransfersMax && !_transfers.Exists(transfer => transfer.To == request.To);
+
+        // The majority may need a voter, so it doesn't wait for slow learners.
+        int before = IsVoter(request.Client, request.To)
+            ? _transfers.Count(static other => IsVoter(other.Client, other.To))
+            : _transfers.Count;
+        return before < node.Options.Transport.SnapshotTransfersMax && !_transfers.Exists(transfer => transfer.To == request.To);
     }
+
+    private static bool IsVoter(ISnapshotClient client, RaftId member) => client.Status.Configuration.IsVoter(member);
 
     private void Start(Request request, long nowMs)
     {

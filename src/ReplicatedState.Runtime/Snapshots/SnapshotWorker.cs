@@ -24,6 +24,7 @@ internal sealed class SnapshotWorker : IActor
     private readonly NodeContext _node;
     private readonly SnapshotStore _files;
     private readonly DistrustFiles _distrust;
+    private readonly DiskSpace _space;
     private readonly Mailbox<SnapshotMail> _mailbox = new(MailMax);
     private readonly SnapshotSender _sender;
     private readonly SnapshotReception _reception;
@@ -41,6 +42,7 @@ internal sealed class SnapshotWorker : IActor
         _node = node;
         _files = files;
         _distrust = distrust;
+        _space = space;
         _sender = new SnapshotSender(node, files, peers, sender);
         _reception = new SnapshotReception(node, files, sender, space, clients);
     }
@@ -168,6 +170,13 @@ internal sealed class SnapshotWorker : IActor
             if (hash is { } expected && SnapshotReadBack.FindFlaw(client.Machines!, buffer.AsSequence(), expected) is { } flaw)
             {
                 client.OnSnapshotFlawed(header.Meta.Index, flaw);
+                return;
+            }
+
+            // A failed write would stop the node. A tenth of the space is left for the log, which grows meanwhile.
+            if (_space.LowBytes > 0 && buffer.Length > _files.FreeBytes() / 10 * 9)
+            {
+                client.OnSnapshotUnfitting(header.Meta.Index);
                 return;
             }
 

@@ -75,7 +75,7 @@ internal sealed class NodeInvariants
             group,
             $"has halted: {group.HaltReason}");
         Holds(
-            group.SnapshotTrouble is null,
+            group.SnapshotTrouble is null or { IsLackOfSpace: true },
             "snapshot",
             node,
             group,

@@ -59,7 +59,7 @@ public sealed class StateComparisonTests : IDisposable
         TestNode.Order order = cluster.Leader.Administer(AdministrationAction.CompareStates, group: TestCluster.Machine);
         cluster.RunUntil(() => order.Outcome is not null);
         Assert.Equal(AdministrationStatus.Refused, order.Outcome!.Status);
-        Assert.Contains($"{diverging.Name} don't", order.Outcome.Message, StringComparison.Ordinal);
+        Assert.Contains($"Different, or not trusted: {diverging.Name}.", order.Outcome.Message, StringComparison.Ordinal);
         cluster.RunUntil(() => diverging.Group()!.SnapshotsInstalled == 1 && diverging.Group()!.Quarantine is null);
         Assert.Equal(1, diverging.Log.Count("the hash of its state is"));
         cluster.AssertReplicasBecomeEqual();

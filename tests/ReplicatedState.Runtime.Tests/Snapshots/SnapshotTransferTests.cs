@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -85,6 +86,39 @@ public sealed class SnapshotTransferTests
         Assert.False(straggler.Group()!.HasCaughtUp);
         CatchUp(cluster, straggler);
         cluster.RunUntil(() => straggler.Group()!.HasCaughtUp);
+    }
+
+    [Fact]
+    public void A_follower_whose_snapshot_is_not_even_offered_never_counts_as_caught_up()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        var observer = new TransferObserver(cluster) { Fate = static _ => FrameFate.Lost };
+        straggler.Start();
+
+        cluster.RunFor(70_000);
+
+        Assert.Equal((false, cluster.Leader.Group()!.Commit), (straggler.Group()!.HasCaughtUp, straggler.Group()!.LeaderCommit));
+        observer.Fate = static _ => FrameFate.Arrives;
+        cluster.RunUntil(() => straggler.Group()!.HasCaughtUp);
+    }
+
+    [Fact]
+    public void A_voter_does_not_wait_for_the_transfers_to_learners()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        var observer = new TransferObserver(cluster);
+        observer.Fate = message =>
+            message.Kind == SnapshotMessageKind.Chunk && observer.Seen[^1].To != straggler.Address ? FrameFate.Lost : FrameFate.Arrives;
+        foreach (TestNode learner in (TestNode[])[cluster.AddNewcomer(), cluster.AddNewcomer()])
+        {
+            learner.Start();
+            cluster.Leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true);
+            cluster.RunUntil(() => observer.Seen.Exists(seen => seen.To == learner.Address));
+        }
+
+        straggler.Start();
+
+        cluster.RunUntil(() => straggler.Group()?.SnapshotsInstalled > 0, withinMs: 5000);
     }
 
     [Fact]

@@ -161,8 +161,9 @@ public sealed class UnreadableSnapshotTests
         TestNode old = cluster.Nodes.First(static node => !node.Leads());
         Restart<Strict>(cluster, old);
 
-        while (old.Log.Count("can't be read") < 4)
+        for (int second = 0; old.Log.Count("can't be read") < 4; second++)
         {
+            Assert.True(second < 600, "it asks for no further snapshot");
             Run(cluster, "k");
             cluster.RunFor(1000);
         }

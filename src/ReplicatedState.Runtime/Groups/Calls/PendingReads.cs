@@ -81,6 +81,10 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
         _asked.Add(recent);
     }
 
+    /// <summary>Asks the leader for its commit index, without a query.</summary>
+    public void AskForIndex(RaftCore core) =>
+        core.RequestRead(new ReadContext(node.Identity.RaftId, node.BootId, ++_sequence), ReadMode.Linearizable);
+
     /// <summary>The leader has confirmed a read.</summary>
     public void OnConfirmed(in ConfirmedRead read)
     {

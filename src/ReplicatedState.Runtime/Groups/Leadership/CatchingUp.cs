@@ -11,9 +11,10 @@ namespace ReplicatedState.Runtime.Groups;
 /// <param name="settleMs">How long the first messages of a leader don't count: a new leader's commit index may be out of date.</param>
 internal sealed class CatchingUp(long settleMs)
 {
-    /// <summary>A leader probes a member that has reconnected. Should it not, a replica waits only this long.</summary>
+    /// <summary>A leader probes a member that has reconnected, or answers its question. Should it not, a replica waits this long.</summary>
     private const long AppendAwaitedMsMax = 60_000;
 
+    private const long QuestionIntervalMs = 5000;
     private const long SampleMs = 1000;
     private const int SamplesMax = 600;
 
@@ -21,6 +22,7 @@ internal sealed class CatchingUp(long settleMs)
     private readonly Queue<(ulong Committed, long AtMs)> _unapplied = new(4);
 
     private long _sampledAtMs;
+    private long _askedAtMs;
     private long _firstHeardAtMs = long.MaxValue;
     private long _heardAtMs;
     private long _goalAtMs;
@@ -76,7 +78,16 @@ internal sealed class CatchingUp(long settleMs)
     public void OnSnapshotOffered(ulong index) => Volatile.Write(ref _offered, index);
 
     /// <summary>A read index is the leader's commit index. It shows the lag of a replica that gets heartbeats but no entries.</summary>
-    public void OnReadConfirmed(ulong index) => Committed = Math.Max(Committed, index);
+    public void OnReadConfirmed(ulong index) => (Committed, _knowsCommit) = (Math.Max(Committed, index), true);
+
+    /// <summary>Whether to ask for a read index. A replica whose snapshot waits for its turn gets nothing but heartbeats.</summary>
+    public bool IsQuestionDue(long nowMs)
+    {
+        if (_knowsCommit || _firstHeardAtMs == long.MaxValue || nowMs - Math.Max(_firstHeardAtMs, _askedAtMs) < QuestionIntervalMs)
+            return false;
+        _askedAtMs = nowMs;
+        return true;
+    }
 
     /// <summary>Compares the commit index with what is applied.</summary>
     public void Look(ulong applied, long nowMs)

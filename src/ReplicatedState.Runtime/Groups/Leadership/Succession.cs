@@ -83,7 +83,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
             return $"'{targetName}' can't take over: {trouble}";
         isPassing = _graveLag.Lags(target);
         if (isPassing)
-            return $"'{targetName}' can't take over: it hasn't applied its log, and would answer no calls. Try again when it has.";
+            return $"'{targetName}' can't take over: it hasn't applied its log, or doesn't answer. Try again when it has caught up.";
         TransferTo(target, Reason);
         return null;
     }

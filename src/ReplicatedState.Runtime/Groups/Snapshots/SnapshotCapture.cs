@@ -141,14 +141,6 @@ internal sealed class SnapshotCapture(
             return;
         }
 
-        if (!schedule.Fits(capture.Buffer.Length))
-        {
-            _failures.OnUnfitting(capture.Header.Meta.Index, capture.Buffer.Length, core.Clock.MonotonicMs);
-            capture.Buffer.Dispose();
-            End();
-            return;
-        }
-
         _sinceReadBack = capture.Hash is null ? _sinceReadBack + 1 : 0;
         node.Log.SnapshotCaptured(group.Id, group.Name, capture.Header.Meta.Index, capture.Buffer.Length, capture.PauseUs);
         PauseUs = capture.PauseUs;
@@ -163,8 +155,16 @@ internal sealed class SnapshotCapture(
     public void OnFlawed(ulong index, string flaw)
     {
         End();
+        _sinceReadBack = ReadBackEvery;
         if (machine.HaltReason is null)
             _failures.OnFlawed(index, flaw, core.Clock.MonotonicMs);
+    }
+
+    /// <summary>Handles a state for whose file the disk has no room.</summary>
+    public void OnUnfitting(ulong index)
+    {
+        _failures.OnUnfitting(index, _capturedBytes, core.Clock.MonotonicMs);
+        End();
     }
 
     /// <summary>The file of the captured state is durable. Other groups can take theirs while it waits for its confirmation.</summary>

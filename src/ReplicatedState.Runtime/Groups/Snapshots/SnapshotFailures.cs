@@ -37,13 +37,13 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
         _unfittingBytes = bytes;
         Report(index, string.Create(
             CultureInfo.InvariantCulture,
-            $"has too little space for a snapshot of {bytes} bytes: make room. The machine goes on, and the log grows."));
+            $"has too little space for a snapshot of {bytes} bytes: make room for twice that. The machine goes on, and the log grows."));
     }
 
     /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
     public void ClearIfFitting()
     {
-        if (_unfittingBytes is { } bytes && schedule.Fits(bytes))
+        if (_unfittingBytes is { } bytes && schedule.HasRoomFor(bytes))
             Clear();
     }
 
@@ -66,7 +66,10 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
 
     private void Report(ulong index, string predicate)
     {
-        Trouble = new SnapshotTrouble(index, $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' {predicate}");
+        Trouble = new SnapshotTrouble(index, $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' {predicate}")
+        {
+            IsLackOfSpace = _unfittingBytes is not null,
+        };
         node.Log.SnapshotFlawed(Trouble.Sentence);
     }
 }

@@ -20,20 +20,15 @@ internal sealed class SnapshotSchedule(
     /// </summary>
     private bool WouldMakeRoom => space.IsLow && backlog.Bytes > backlog.SnapshotBytes;
 
-    /// <summary>
-    /// Whether the disk has space for the next snapshot beside the last one. Without it, no snapshot is taken and the log isn't compacted.
-    /// </summary>
-    private bool HasRoom => space.LowBytes == 0 || backlog.SnapshotBytes < space.FreeBytes / 2;
-
     /// <summary>Whether the next snapshot should be taken.</summary>
     public bool IsDue(long nowMs) =>
         node.Options.Advanced.AutoSnapshot
         && machine.Applied > log.Snapshot.Index
-        && HasRoom
+        && HasRoomFor(backlog.SnapshotBytes)
         && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs), nowMs) || WouldMakeRoom);
 
-    /// <summary>Whether a captured state can be written. A tenth of the free space is left for the log, which grows meanwhile.</summary>
-    public bool Fits(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 10 * 9;
+    /// <summary>Whether the disk has space for the next snapshot, if the last one had this size. Without it, none is due.</summary>
+    public bool HasRoomFor(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 2;
 
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
     public bool IsOverdue(ulong savedIndex, long nowMs) =>

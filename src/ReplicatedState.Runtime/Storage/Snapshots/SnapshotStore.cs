@@ -112,6 +112,13 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         }
     }
 
+    /// <summary>The free space for snapshots at this moment.</summary>
+    internal long FreeBytes()
+    {
+        disk.CreateDirectory(directory);
+        return disk.FreeBytes(directory);
+    }
+
     /// <summary>Writes a snapshot that the node doesn't keep: the file ends when it is disposed, or with the next start.</summary>
     internal IStorageFile CreateTemporary(SnapshotHeader header, ulong unique, Action<SnapshotWriter> write)
     {
