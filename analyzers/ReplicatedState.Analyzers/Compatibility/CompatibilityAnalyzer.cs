@@ -103,8 +103,9 @@ public sealed class CompatibilityAnalyzer : DiagnosticAnalyzer
                 return new ContractBreak(CompatibilityRules.Reused, retired.Name);
             if (files.FindShipped(entry) is { } released)
                 return ContractComparison.FindBreak(entry, released, releasedVersion, persisted.Contains(entry.Key));
-            bool hasIdentity = entry.HasNumber;
-            if (hasIdentity
+            if (entry.IsType && gone.Find(old => old.IsType && old.Name == entry.Name) is { } other)
+                return new ContractBreak(CompatibilityRules.ShapeChanged, $"it was released as {other.Described}");
+            if (entry.HasNumber
                 && gone.Find(old => old.Name == entry.Name && old.IsCall == entry.IsCall && (old.IsCall || old.Kind == entry.Kind))
                     is { } moved)
             {

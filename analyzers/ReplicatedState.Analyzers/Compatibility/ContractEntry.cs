@@ -42,6 +42,8 @@ internal sealed record ContractEntry(
 {
     public bool IsCall => Kind is ContractKind.Command or ContractKind.Query;
 
+    public bool IsType => Kind is ContractKind.Enum or ContractKind.Object or ContractKind.Union;
+
     /// <summary>Whether it is identified by a number, and not by its name in the source.</summary>
     public bool HasNumber => IsCall || Kind is ContractKind.Event or ContractKind.State;
 

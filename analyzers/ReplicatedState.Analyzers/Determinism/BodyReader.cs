@@ -152,6 +152,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         OutsideObjects.Inspect(operation, facts);
         ReplacedComparer.Inspect(operation, body, facts);
         HiddenCollection.Inspect(operation, body, facts);
+        DerivedObject.Inspect(operation, body, facts);
         LateComparer.Inspect(operation, body, facts);
         ChangedElement.Inspect(operation, body, facts);
         StaticComparison.Inspect(operation, body, facts);

@@ -156,12 +156,18 @@ internal static class DeterminismRules
         + "pass the value that the command needs as an argument ({1})",
         DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor DerivedObject = Create(
+        "RSM1026",
+        "An object in the state must have its declared type",
+        "'{0}' is stored where the state declares '{2}', so no snapshot is written; give both an abstract base class with [Union] ({1})",
+        DiagnosticSeverity.Warning);
+
     /// <summary>All rules, by id.</summary>
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
     [
         WallClock, Randomness, Threading, Environment, InputOutput, MutableStatic, HashCode, UnorderedEnumeration, CultureComparison,
         CultureFormat, InexactMath, TimeZone, Reflection, AmbientContext, UnsafeMemory, InjectedService, BroadCatch, PlatformBranch,
-        LostComparer, AliasedState, BannedByProject, HiddenCollection, ChangedElement, HostFailureThrow, OutsideObject,
+        LostComparer, AliasedState, BannedByProject, HiddenCollection, ChangedElement, HostFailureThrow, OutsideObject, DerivedObject,
     ];
 
     private static readonly Dictionary<string, DiagnosticDescriptor> Ids = All.ToDictionary(static rule => rule.Id);

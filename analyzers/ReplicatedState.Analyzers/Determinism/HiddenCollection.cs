@@ -26,19 +26,14 @@ internal static class HiddenCollection
 
     public static void Inspect(IOperation operation, Body body, BodyFacts facts)
     {
-        (ISymbol? member, IOperation? value) = operation switch
-        {
-            IFieldInitializerOperation initializer => (initializer.InitializedFields.FirstOrDefault(), initializer.Value),
-            IPropertyInitializerOperation initializer => (initializer.InitializedProperties.FirstOrDefault(), initializer.Value),
-            ISimpleAssignmentOperation { Target: IMemberReferenceOperation target } assignment => (target.Member, assignment.Value),
-            IArgumentOperation { Parameter.Type.TypeKind: TypeKind.Interface } argument => (StoredIn(argument.Parameter), argument.Value),
-            _ => ((ISymbol?)null, (IOperation?)null),
-        };
+        (ISymbol? member, IOperation? value) = StoredValue.Of(operation);
         INamedTypeSymbol? declared = (member as IFieldSymbol)?.Type as INamedTypeSymbol
             ?? (member as IPropertySymbol)?.Type as INamedTypeSymbol;
         if (member is null || declared?.TypeKind != TypeKind.Interface || CollectionComparers.ModelOf(declared) is not { } model)
             return;
         bool isOfMachine = member.HasAttribute(KnownNames.StateAttribute);
+        if (!isOfMachine && !IsKeptAsItIs(operation, member))
+            return;
         foreach (IOperation held in ReplacedComparer.Branches(value))
         {
             if (KindOf(held.Type) != Kind.Unknown
@@ -49,24 +44,25 @@ internal static class HiddenCollection
         }
     }
 
-    /// <summary>The member in which a constructor stores a parameter unchanged; null if the source doesn't show one.</summary>
-    private static ISymbol? StoredIn(IParameterSymbol parameter)
+    /// <summary>A setter may copy the collection, and an object that is returned may only be a result.</summary>
+    private static bool IsKeptAsItIs(IOperation storing, ISymbol member)
     {
-        if (parameter.ContainingSymbol is not IMethodSymbol { MethodKind: MethodKind.Constructor } constructor)
-            return null;
-        ISymbol[] members = [.. constructor.ContainingType.GetMembers().Where(static member => member is IFieldSymbol or IPropertySymbol)];
-        return PlainConstructor.Is(constructor, members) ? members.First(member => ObjectParser.Matches(parameter, member)) : null;
+        IOperation? statement = storing;
+        while (statement is not (null or IReturnOperation or IExpressionStatementOperation))
+            statement = statement.Parent;
+        return statement is not IReturnOperation && !(storing is ISimpleAssignmentOperation && Accessors.HasLogicInSetter(member));
     }
 
     /// <summary>Within an object, a collection is never refilled: a restore creates it anew.</summary>
     private static string? NestedProblem(IOperation held, INamedTypeSymbol declared, CollectionModel model, Body body)
     {
         (string name, string made) = (NameOf(held, declared, model), Restored(declared, model));
-        if (name == made)
+        if (held.Type!.TypeKind == TypeKind.Interface || model.Concrete.EndsWith($".{held.Type.Name}", StringComparison.Ordinal))
             return null;
         if (model.Comparer != CollectionComparer.None || model.Refill == CollectionRefill.InPlace)
             return NoSnapshot(name, made);
-        return IsSet(held.Type) && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default)
+        return IsSet(held.Type)
+            && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default or "StringComparer.Ordinal")
             ? $"gets {WithArticle(name)} with a comparer, but a snapshot restores {WithArticle(made)}, which finds other elements"
             : null;
     }

@@ -8,7 +8,7 @@ using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
-/// <summary>The encoded members of the objects within the states of a compilation's machines.</summary>
+/// <summary>The types of the objects within the states of a compilation's machines, and their encoded members.</summary>
 internal static class NestedStateMembers
 {
     public static HashSet<ISymbol> Of(Compilation compilation)
@@ -22,8 +22,13 @@ internal static class NestedStateMembers
                 .Select(place => model.Types[place])
                 .Where(static type => type.Shape == TypeShape.Object))
             {
-                for (INamedTypeSymbol? owner = TypeNames.Find(compilation, type.TypeName); owner is not null; owner = owner.BaseType)
-                    members.UnionWith(type.Members.SelectMany(member => owner.GetMembers(member.Name)));
+                if (TypeNames.Find(compilation, type.TypeName) is not { } found)
+                    continue;
+                members.Add(found);
+                MemberModel[] generated = [.. type.Members
+                    .Where(member => member.Role != MemberRole.Hole && model.Types[member.Type.Type].Shape != TypeShape.Custom)];
+                for (INamedTypeSymbol? owner = found; owner is not null; owner = owner.BaseType)
+                    members.UnionWith(generated.SelectMany(member => owner.GetMembers(member.Name)));
             }
         }
 

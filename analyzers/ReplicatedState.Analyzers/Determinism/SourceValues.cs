@@ -16,8 +16,8 @@ internal sealed class SourceValues(Compilation compilation)
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
     private readonly Lazy<HashSet<ISymbol>> _nested = new(() => NestedStateMembers.Of(compilation));
 
-    /// <summary>Whether a member of an object is part of a state. The first call parses all machines.</summary>
-    public bool IsNestedState(ISymbol member) => _nested.Value.Contains(member);
+    /// <summary>Whether a type of objects, or a member of one, is part of a state. The first call parses all machines.</summary>
+    public bool IsNestedState(ISymbol symbol) => _nested.Value.Contains(symbol);
 
     /// <summary>
     /// The values of a field or property in a new object: what constructors assign, or else its initializer. Empty if the value is null.

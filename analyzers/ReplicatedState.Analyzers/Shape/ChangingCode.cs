@@ -13,16 +13,24 @@ internal static class ChangingCode
     public static bool AltersField(AccessorDeclarationSyntax getter, HashSet<string> members) =>
         IsGetter(getter)
         && ((SyntaxNode?)getter.Body ?? getter.ExpressionBody) is { } code
-        && (IsComputed(code, "field") || (code.DescendantNodes().Any(IsFieldKeyword) && ReadsOthers(code, getter, members)));
+        && (IsComputed(code, "field")
+            || (code.DescendantNodes().Any(IsFieldKeyword) && Results(code).Any(result => ReadsOthers(result, getter, members))));
 
     /// <summary>Whether a setter adds to its value.</summary>
     public static bool AddsToValue(AccessorDeclarationSyntax setter) =>
         !IsGetter(setter) && Stored(setter).Any(static code => IsComputed(code, "value"));
 
-    /// <summary>Whether what a setter stores depends on other members, which may have changed since it ran.</summary>
-    public static bool StoresOthers(AccessorDeclarationSyntax setter, HashSet<string> members) => !IsGetter(setter) && Stored(setter)
-        .SelectMany(static code => code?.ChildNodes() ?? [])
-        .Any(code => code is AssignmentExpressionSyntax assignment && ReadsOthers(assignment.Right, setter, members));
+    /// <summary>
+    /// Whether a setter may store another value when it gets what its getter returned: it adds to the value, or uses other members, which
+    /// may have changed since. A getter that computes may undo what the setter does.
+    /// </summary>
+    public static bool AltersOwnValue(AccessorDeclarationSyntax setter, HashSet<string> members) => !IsGetter(setter)
+        && GettersBeside(setter).SelectMany(Results).All(static result =>
+            IsFieldKeyword(result)
+            || result is IdentifierNameSyntax or MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax })
+        && (AddsToValue(setter) || Stored(setter)
+            .SelectMany(static code => code?.ChildNodes() ?? [])
+            .Any(code => code is AssignmentExpressionSyntax assignment && ReadsOthers(assignment.Right, setter, members)));
 
     /// <summary>
     /// Whether code adds something to a value, or inserts it into other text. Doing that twice has another result than doing it once.
@@ -53,13 +61,21 @@ internal static class ChangingCode
 
     private static bool IsGetter(AccessorDeclarationSyntax accessor) => accessor.IsKind(SyntaxKind.GetAccessorDeclaration);
 
+    private static IEnumerable<AccessorDeclarationSyntax> GettersBeside(AccessorDeclarationSyntax setter) =>
+        ((AccessorListSyntax)setter.Parent!).Accessors.Where(IsGetter);
+
+    /// <summary>The expressions that a getter returns or assigns.</summary>
+    private static IEnumerable<ExpressionSyntax> Results(SyntaxNode getter) => getter.DescendantNodesAndSelf().Select(static node =>
+        (node as ArrowExpressionClauseSyntax)?.Expression
+        ?? (node as ReturnStatementSyntax)?.Expression
+        ?? (node as AssignmentExpressionSyntax)?.Right).OfType<ExpressionSyntax>();
+
     private static bool IsFieldKeyword(SyntaxNode node) => node is not IdentifierNameSyntax && node.ToString() == "field";
 
     /// <summary>A setter's code, without its assignments to members that the property's getter doesn't read.</summary>
     private static IEnumerable<SyntaxNode?> Stored(AccessorDeclarationSyntax setter)
     {
-        HashSet<string> own = ["field", "value", .. ((AccessorListSyntax)setter.Parent!).Accessors
-            .Where(IsGetter)
+        HashSet<string> own = ["field", "value", .. GettersBeside(setter)
             .SelectMany(static getter => getter.DescendantTokens())
             .Select(static token => token.ValueText)];
         return setter.Body is not { } body ? [setter.ExpressionBody] : body.Statements.Where(statement =>
@@ -78,7 +94,7 @@ internal static class ChangingCode
     /// <summary>Whether a name reads a member of this object. It may instead name that of another one, or a type.</summary>
     private static bool IsOwnValue(IdentifierNameSyntax name) => name.Parent switch
     {
-        MemberAccessExpressionSyntax access when access.Name == name => access.Expression is ThisExpressionSyntax or BaseExpressionSyntax,
+        MemberAccessExpressionSyntax access when access.Name == name => access.Expression is InstanceExpressionSyntax,
         AssignmentExpressionSyntax assignment => assignment.Left != name,
         MemberBindingExpressionSyntax or BaseExpressionColonSyntax => false,
         _ => !SyntaxFacts.IsInTypeOnlyContext(name),

@@ -36,9 +36,10 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
             if (MachineParser.Parse(machine, context.Compilation, new DefectList(), context.CancellationToken) is not { } model)
                 continue;
             SortedSet<int> sent = SentByCallers(model);
+            SortedSet<int> saved = TypeGraph.Reached(model.Types, model.State.Select(static member => member.Type));
             IEnumerable<(SyntaxNode At, string What)> ofTypes = Enumerable.Range(0, model.Types.Count).SelectMany(place =>
                 model.Types[place] is { Shape: TypeShape.Object } type && TypeNames.Find(context.Compilation, type.TypeName) is { } symbol
-                    ? Changes(symbol, type, sent.Contains(place))
+                    ? Changes(symbol, type, sent.Contains(place), saved.Contains(place))
                     : []);
             foreach ((SyntaxNode at, string what) in Changes(machine, model).Concat(ofTypes))
             {
@@ -61,7 +62,7 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
 
     private static IEnumerable<(SyntaxNode At, string What)> Changes(INamedTypeSymbol machine, MachineModel model)
     {
-        HashSet<string> names = [.. model.State.Select(static member => member.Member)];
+        HashSet<string> names = Changeable(machine, model.State.Select(static member => member.Member));
         foreach (StateMemberModel member in model.State)
         {
             bool runsSetter = member.Field.Length == 0 && member.Restore != StateRestore.Refill;
@@ -70,19 +71,19 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 if (ChangingCode.AltersField(accessor, names))
                     yield return (accessor, $"The getter of '{machine.Name}.{member.Member}' doesn't return its field unchanged, "
                         + "so the value changes at every restart");
-                else if (runsSetter && (ChangingCode.AddsToValue(accessor) || ChangingCode.StoresOthers(accessor, names)))
+                else if (runsSetter && ChangingCode.AltersOwnValue(accessor, names))
                     yield return (accessor, RunsAtRestart(machine, member.Member));
             }
         }
     }
 
-    private static IEnumerable<(SyntaxNode At, string What)> Changes(INamedTypeSymbol type, TypeModel model, bool isSent)
+    private static IEnumerable<(SyntaxNode At, string What)> Changes(INamedTypeSymbol type, TypeModel model, bool isSent, bool isSaved)
     {
-        HashSet<string> names = [.. model.Members.Select(static member => member.Name)];
+        HashSet<string> names = Changeable(type, model.Members.Select(static member => member.Name));
         for (int at = 0; at < model.Members.Count; at++)
         {
             MemberModel member = model.Members[at];
-            bool runsSetter = model.Creation is not { } restored || restored.Fields[at].Name.Length == 0;
+            bool runsSetter = isSaved && (model.Creation is not { } restored || restored.Fields[at].Name.Length == 0);
             PropertyDeclarationSyntax[] properties = member.Role == MemberRole.Hole ? [] : [.. PropertiesNamed(type, member.Name)];
             foreach (AccessorDeclarationSyntax accessor in AccessorsOf(properties))
             {
@@ -92,7 +93,7 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 else if (isSent && ChangingCode.AddsToValue(accessor))
                     yield return (accessor, $"The setter of '{type.Name}.{member.Name}' changes its value, "
                         + "and does so again whenever a caller sends the object");
-                else if (runsSetter && (ChangingCode.AddsToValue(accessor) || ChangingCode.StoresOthers(accessor, names)))
+                else if (runsSetter && ChangingCode.AltersOwnValue(accessor, names))
                     yield return (accessor, RunsAtRestart(type, member.Name));
             }
 
@@ -107,18 +108,27 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
         }
     }
 
+    /// <summary>The members that can be assigned. One that is named like its type is left out: the name may mean the type.</summary>
+    private static HashSet<string> Changeable(INamedTypeSymbol type, IEnumerable<string> members) =>
+        [.. members.Where(name => MembersNamed(type, name).Any(member => member switch
+        {
+            IPropertySymbol { SetMethod: not null } property => property.Type.Name != name,
+            IFieldSymbol { IsReadOnly: false } field => field.Type.Name != name,
+            _ => false,
+        }))];
+
+    private static IEnumerable<ISymbol> MembersNamed(INamedTypeSymbol? type, string name) =>
+        type is null ? [] : type.GetMembers(name).Concat(MembersNamed(type.BaseType, name));
+
     private static string RunsAtRestart(INamedTypeSymbol type, string member) =>
         $"The setter of '{type.Name}.{member}' may change its value again at every restart, because the getter isn't a plain 'get;'";
 
     /// <summary>The declarations of a property, with those that it overrides and the implementing part of a partial one.</summary>
-    private static IEnumerable<PropertyDeclarationSyntax> PropertiesNamed(INamedTypeSymbol? type, string name) => type is null
-        ? []
-        : type.GetMembers(name)
-            .OfType<IPropertySymbol>()
-            .SelectMany(static property => (property.PartialImplementationPart ?? property).DeclaringSyntaxReferences)
-            .Select(static reference => reference.GetSyntax())
-            .OfType<PropertyDeclarationSyntax>()
-            .Concat(PropertiesNamed(type.BaseType, name));
+    private static IEnumerable<PropertyDeclarationSyntax> PropertiesNamed(INamedTypeSymbol type, string name) => MembersNamed(type, name)
+        .OfType<IPropertySymbol>()
+        .SelectMany(static property => (property.PartialImplementationPart ?? property).DeclaringSyntaxReferences)
+        .Select(static reference => reference.GetSyntax())
+        .OfType<PropertyDeclarationSyntax>();
 
     private static IEnumerable<AccessorDeclarationSyntax> AccessorsOf(IEnumerable<PropertyDeclarationSyntax> properties) =>
         properties.SelectMany(static property => property.AccessorList?.Accessors ?? default);

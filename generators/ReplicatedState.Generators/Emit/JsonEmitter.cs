@@ -128,6 +128,8 @@ internal static class JsonEmitter
         if (member.Role == MemberRole.Hole)
             return $"{Member}.Hole";
         string? known = member.IsSetByConstructor ? member.Initializer : member.DefaultValue ?? member.Initializer;
+        bool isLeftToDecoder = member is { HasInitializer: true, IsRepeatable: true, Role: MemberRole.Assignment };
+        known ??= isLeftToDecoder ? null : member.PortableInitializer;
         string? write = known is not null ? WriteDefault(member.Type, member.TypeName, known, codecs)
             : (member.HasInitializer || member.IsSetByConstructor) && type.IsCreatable
                 ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))
@@ -136,8 +138,7 @@ internal static class JsonEmitter
             type.IsNamed ? member.Key : member.Name,
             member.Type,
             write,
-            mayBeLeftOut: (write is null && member is { HasInitializer: true, IsRepeatable: true, Role: MemberRole.Assignment })
-                || IsComputed(type, member));
+            mayBeLeftOut: (write is null && isLeftToDecoder) || IsComputed(type, member));
     }
 
     /// <summary>

@@ -138,6 +138,9 @@ internal sealed record MemberModel(
     /// <summary>Whether each replica may compute that value for a command that lacks it. Set only where JSON has no other way.</summary>
     public bool IsRepeatable { get; init; }
 
+    /// <summary>An initializer that is no literal, as generated code can repeat it; otherwise null. Only JSON uses it.</summary>
+    public string? PortableInitializer { get; init; }
+
     /// <summary>
     /// The suffix of its value as an argument: "!" if the member may be null and the constructor's parameter is declared as not null.
     /// </summary>

@@ -18,7 +18,7 @@ internal static class CapturedParameters
     {
         for (INamedTypeSymbol? declaring = type; declaring is { SpecialType: SpecialType.None }; declaring = declaring.BaseType)
         {
-            if (Of(declaring).FirstOrDefault(parameter => IsChanged(parameter) || IsGivenFromOutside(parameter)) is { } lost)
+            if (Of(declaring, slots).FirstOrDefault(parameter => IsChanged(parameter) || IsGivenFromOutside(parameter)) is { } lost)
                 return $"loses '{lost.Name}', a parameter of the primary constructor of {declaring.ToShortName()}, "
                     + "at every call and restart; store it in a public property";
         }
@@ -29,23 +29,33 @@ internal static class CapturedParameters
 
         // Decoding calls a constructor whose parameters are all encoded. Another one may have passed any value.
         bool IsGivenFromOutside(IParameterSymbol captured) => !IsEncoded(captured)
-            && type.InstanceConstructors.Any(constructor => !constructor.IsImplicitlyDeclared && !constructor.Parameters.All(IsEncoded));
+            && type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters).Any(given => !IsEncoded(given)
+                && given.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax().Parent?.Parent
+                    is ConstructorDeclarationSyntax { Initializer: { } passed }
+                && passed.DescendantTokens().Any(token => token.ValueText == given.Name));
     }
 
-    /// <summary>The captured parameters that a type's own code changes.</summary>
-    public static IEnumerable<IParameterSymbol> ChangedIn(INamedTypeSymbol type) => Of(type).Where(IsChanged);
+    /// <summary>The captured parameters that a machine changes outside of its state.</summary>
+    public static IEnumerable<IParameterSymbol> ChangedIn(INamedTypeSymbol machine) =>
+        Of(machine, machine.GetMembers().Where(static member => member.HasAttribute(KnownNames.StateAttribute))).Where(IsChanged);
 
-    private static IEnumerable<IParameterSymbol> Of(INamedTypeSymbol type) => type.InstanceConstructors
+    /// <summary>The captured parameters that no encoded property returns.</summary>
+    private static IEnumerable<IParameterSymbol> Of(INamedTypeSymbol type, IEnumerable<ISymbol?> encoded) => type.InstanceConstructors
         .Where(static constructor => constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is TypeDeclarationSyntax)
         .SelectMany(static constructor => constructor.Parameters)
-        .Where(parameter => !type.GetMembers($"<{parameter.Name}>P").IsEmpty);
+        .Where(parameter => !type.GetMembers($"<{parameter.Name}>P").IsEmpty
+            && !encoded.Any(slot => slot is IPropertySymbol { GetMethod: { } getter } && HiddenFields.Mentions(getter, parameter.Name)));
 
     private static bool IsChanged(IParameterSymbol parameter) => parameter.ContainingType.GetMembers()
         .OfType<IMethodSymbol>()
         .Where(static method => method.MethodKind != MethodKind.Constructor)
         .SelectMany(static method => method.DeclaringSyntaxReferences)
         .Select(static reference => reference.GetSyntax())
-        .Any(code => HiddenFields.Changes(code, parameter.Name) && !Hides(code, parameter.Name));
+        .Any(code => HiddenFields.Changes(code, parameter.Name, IsMutable(parameter.Type)) && !Hides(code, parameter.Name));
+
+    /// <summary>Methods such as Add of the other types return a new value.</summary>
+    private static bool IsMutable(ITypeSymbol type) =>
+        type is { IsReferenceType: true, SpecialType: not SpecialType.System_String } && !type.Name.Contains("Immutable");
 
     private static bool Hides(SyntaxNode code, string name) => code.DescendantTokens().Any(token =>
         token.Parent is ParameterSyntax or VariableDeclaratorSyntax or SingleVariableDesignationSyntax

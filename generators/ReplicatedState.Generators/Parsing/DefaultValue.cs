@@ -8,14 +8,16 @@ namespace ReplicatedState.Generators.Parsing;
 internal static class DefaultValue
 {
     /// <summary>The expression, or null where the parameter has no default.</summary>
-    public static string? Of(IParameterSymbol parameter)
+    public static string? Of(IParameterSymbol parameter) =>
+        parameter.HasExplicitDefaultValue ? OfConstant(parameter.ExplicitDefaultValue, parameter.Type) : null;
+
+    /// <summary>The expression of any constant.</summary>
+    public static string OfConstant(object? constant, ITypeSymbol declared)
     {
-        if (!parameter.HasExplicitDefaultValue)
-            return null;
-        ITypeSymbol type = parameter.Type is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
+        ITypeSymbol type = declared is INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable
             ? nullable.TypeArguments[0]
-            : parameter.Type;
-        return parameter.ExplicitDefaultValue switch
+            : declared;
+        return constant switch
         {
             null => "default",
             object value when type.TypeKind == TypeKind.Enum =>
@@ -25,7 +27,7 @@ internal static class DefaultValue
             decimal value => value.ToString(CultureInfo.InvariantCulture) + "M",
             // In a conditional expression, the literal without the cast would have the type int.
             byte or sbyte or short or ushort =>
-                $"({type.ToDeclaredName()}){System.Convert.ToString(parameter.ExplicitDefaultValue, CultureInfo.InvariantCulture)}",
+                $"({type.ToDeclaredName()}){System.Convert.ToString(constant, CultureInfo.InvariantCulture)}",
             long value when value == long.MinValue => "long.MinValue",
             int value when value == int.MinValue => "int.MinValue",
             object value => SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false),

@@ -40,7 +40,7 @@ internal static class HiddenFields
                 }
                 && Mentions(getter, field.Name) && Mentions(setter, field.Name));
 
-    private static bool Mentions(IMethodSymbol accessor, string name) =>
+    public static bool Mentions(IMethodSymbol accessor, string name) =>
         accessor.DeclaringSyntaxReferences.Select(static reference => reference.GetSyntax())
             .Any(code => code.DescendantNodes().OfType<IdentifierNameSyntax>().Any(identifier => identifier.Identifier.ValueText == name));
 
@@ -95,7 +95,7 @@ internal static class HiddenFields
     /// Whether a method changes a field. Assigning null, or a value only if there is none, doesn't count, because the field is a cache
     /// then.
     /// </summary>
-    public static bool Changes(SyntaxNode method, string field) => method.DescendantNodes().Any(node => node switch
+    public static bool Changes(SyntaxNode method, string field, bool isMutable = true) => method.DescendantNodes().Any(node => node switch
     {
         AssignmentExpressionSyntax assignment => !assignment.IsKind(SyntaxKind.CoalesceAssignmentExpression)
             && !assignment.Right.IsKind(SyntaxKind.NullLiteralExpression)
@@ -112,7 +112,7 @@ internal static class HiddenFields
             {
                 Name.Identifier.ValueText: "Add" or "AddRange" or "Enqueue" or "Push" or "Insert" or "AddFirst" or "AddLast"
             } call
-        } => IsField(call.Expression, field),
+        } => isMutable && IsField(call.Expression, field),
         _ => false,
     });
 

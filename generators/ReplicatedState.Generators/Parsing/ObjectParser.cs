@@ -94,8 +94,8 @@ internal static class ObjectParser
                 return null;
             }
 
-            if (!isCreatable && member is { HasInitializer: true, Initializer: null, Role: MemberRole.Assignment })
-                member = member with { IsRepeatable = new RepeatableValue(types.Compilation).Holds(slot, constructor) };
+            if (!isCreatable && member is { HasInitializer: true, Initializer: null })
+                member = WithRepeatedValue(member, slot, constructor, types.Compilation);
             members.Add(isNamed ? member with { Key = ObjectMembers.NameOf(slot) } : member);
         }
 
@@ -136,6 +136,16 @@ internal static class ObjectParser
             Creation = ObjectCreation.Parse(type, slots, members, constructor, types),
         };
     }
+
+    /// <summary>Finds what replaces a member that JSON omits, where the generated code can't ask a new object.</summary>
+    private static MemberModel WithRepeatedValue(MemberModel member, ISymbol slot, IMethodSymbol constructor, Compilation compilation) =>
+        !new RepeatableValue(compilation).Holds(slot, constructor) ? member : member with
+        {
+            IsRepeatable = member.Role == MemberRole.Assignment,
+            PortableInitializer = MemberInitializer.Of(slot) is { } initializer && !MemberInitializer.IsSetByCode(slot, constructor)
+                ? PortableValue.Of(initializer, compilation)
+                : null,
+        };
 
     private static string? ParameterOfOtherType(INamedTypeSymbol type, IReadOnlyList<ISymbol?>? slots) =>
         type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters)
@@ -209,7 +219,8 @@ internal static class ObjectParser
         MemberRole? role = parameter is not null ? MemberRole.Constructor : RoleOf(slot, types);
         if (role is null)
         {
-            reason = "can neither be set nor passed to the constructor, and would be lost";
+            reason = "can neither be set nor passed to the constructor, and would be lost; "
+                + "give it a setter that the machine can access, or a constructor parameter of its name and type";
             return null;
         }
 

@@ -9,7 +9,7 @@ public sealed class CompatibilityAnalyzerTests
         """
         public enum Color { Red, Green }
         public sealed record Item(string Name, Color Color);
-        public sealed record Report(int Count);
+        public sealed partial record Report(int Count);
 
         [ReplicatedStateMachine("shop", Version = 2)]
         [Emits<Item>(Name = "Sold", Id = 4, Since = 2)]
@@ -123,8 +123,8 @@ public sealed class CompatibilityAnalyzerTests
     [InlineData("RSM3006", "\"Sold\"", "\"Gone\"", "was released with the name 'Sold'")]
     [InlineData(
         "RSM3012",
-        "public sealed partial",
-        "[Emits<int>(Name = \"More\")] public sealed partial",
+        "public sealed partial class",
+        "[Emits<int>(Name = \"More\")] public sealed partial class",
         "Version 2 of the machine was released without the event 'More'")]
     [InlineData("RSM3009", "private int _sold", "private long _sold", "was int when it was released")]
     [InlineData("RSM3010", "string Name, Color Color", "Color Color, string Name", "member 1 was 'string Name', and now is 'Color Color'")]
@@ -133,6 +133,13 @@ public sealed class CompatibilityAnalyzerTests
         "string Name, Color Color",
         "string Name, Color Color, int Weight = 0",
         "'int Weight' is new, and binaries that lack it refuse it")]
+    [InlineData(
+        "RSM3010",
+        "public sealed record Item(string Name, Color Color);",
+        "[MessagePack.Union(0, typeof(Report))] public interface Item { Color Color => default; } "
+        + "public partial record Report : Item;",
+        "it was released as the object 'Item' of 'shop'")]
+    [InlineData("RSM3010", "enum Color { Red, Green }", "record struct Color(int Rgb);", "it was released as the enum 'Color' of 'shop'")]
     [InlineData(
         "RSM3012",
         "[Query] public",

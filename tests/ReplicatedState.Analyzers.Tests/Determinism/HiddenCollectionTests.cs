@@ -84,6 +84,10 @@ public sealed class HiddenCollectionTests
     [InlineData("class Team(IList<int> ids) { public IList<int> Ids { get; } = [.. ids]; }", "new(new int[9])")]
     [InlineData("record Team(int Id) { [MessagePack.IgnoreMember] public IList<int> Spare { get; set; } = new int[9]; }", "new(1)")]
     [InlineData("record Team(int Id); record Other(IList<int> Ids);", "new(new Other(new int[9]).Ids.Count)")]
+    [InlineData("class Team { public IList<int> Ids { get; set => field = [.. value]; } = []; }", "new() { Ids = new int[9] }")]
+    [InlineData("class Team { public IList<(int Id, int N)> All { get; set; } = new List<(int, int)>(); }", "new()")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(new SortedSet<string>(StringComparer.Ordinal))")]
+    [InlineData("record Team(IList<int> Ids);", "null; [Command] public Team Show() => new(new int[9])")]
     public Task A_collection_that_is_restored_alike_or_is_no_state_is_not_reported(string type, string value) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), SourceWithTeam(type, value));
 

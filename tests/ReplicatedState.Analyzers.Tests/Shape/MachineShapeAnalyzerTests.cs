@@ -180,7 +180,8 @@ public sealed class MachineShapeAnalyzerTests
         + "make it public, or mark it [IgnoreMember] if it can be computed again")]
     [InlineData(
         "public sealed class Order { public int Number { get; } }",
-        "has the member 'Number', which can neither be set nor passed to the constructor, and would be lost")]
+        "has the member 'Number', which can neither be set nor passed to the constructor, and would be lost; "
+        + "give it a setter that the machine can access, or a constructor parameter of its name and type")]
     [InlineData(
         "public sealed class Order { public Order(int other) { } public int Number { get; set; } }",
         "has no constructor whose parameters are all named after members")]

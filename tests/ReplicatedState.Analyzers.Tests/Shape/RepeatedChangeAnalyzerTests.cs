@@ -82,6 +82,18 @@ public sealed class RepeatedChangeAnalyzerTests
         "public sealed class Thing { public int Id { get; set; } "
         + "public string N { get => field ?? throw new InvalidOperationException($\"{Id} has no {nameof(N)}\"); set; } }")]
     [InlineData("public sealed class Thing { public int A { get; set; } [MessagePack.IgnoreMember] public int? B => field ??= A; }")]
+    [InlineData(
+        "[MessagePack.MessagePackObject] public sealed class Thing { [MessagePack.IgnoreMember] private long _cents; "
+        + "[MessagePack.Key(0)] public decimal Price { get => _cents / 100m; set => _cents = (long)(value * 100); } }")]
+    [InlineData(
+        "public enum Status { None } public sealed class Thing { public Status Status { get; set; } "
+        + "public Status? Before { get => field; set => field = value ?? Status.None; } }")]
+    [InlineData(
+        "public sealed class Thing { public int A { get; set; } "
+        + "public int N { get { System.Diagnostics.Debug.Assert(A >= 0); return field; } set; } }")]
+    [InlineData(
+        "public sealed class Thing(int max = 9) { public int Max { get; } = max; "
+        + "public int N { get => field; set => field = Math.Min(value, Max); } }")]
     public Task Accessors_that_a_restore_skips_or_can_repeat_are_not_reported(string type) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{StateOnlyMachine}");
 

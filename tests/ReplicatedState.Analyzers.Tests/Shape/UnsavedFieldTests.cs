@@ -22,11 +22,21 @@ public sealed class UnsavedFieldTests
         $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} {types}");
 
     [Theory]
-    [InlineData("public class Base(int n) { public int Legs => n; } public class Thing(int id) : Base(4) { public int Id { get; } = id; }")]
+    [InlineData(
+        "public class Base(int n) { public int Legs => n; } public class Thing(int id) : Base(4) { public int Id { get; } = id; }")]
     [InlineData("public class Base(int n) { public int N { get; set; } = n; } public class Thing() : Base(0);")]
     [InlineData(
         "public class Base(int n) { public int Legs => n; public static int Next(int n) => ++n; } "
         + "public class Thing() : Base(4) { public int Id { get; set; } }")]
+    [InlineData(
+        "[MessagePack.MessagePackObject] public class Thing(int n) { "
+        + "[MessagePack.Key(0)] public int N { get => n; set => n = value; } }")]
+    [InlineData(
+        "public class Base(DateTime n) { public DateTime After(TimeSpan time) => n.Add(time); } "
+        + "public class Thing() : Base(DateTime.UnixEpoch) { public int Id { get; set; } }")]
+    [InlineData(
+        "public class Base(int n) { public int Legs => n; } public class Thing : Base { public Thing() : base(4) { } "
+        + "public Thing(Thing other) : this() => Id = other.Id; public int Id { get; set; } }")]
     public Task A_parameter_that_is_stored_or_never_changes_is_not_reported(string types) => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} {types}");
 

@@ -57,6 +57,14 @@ public sealed class MissingMembersTests
         """{"a": 1}""",
         "92 01 00")]
     [InlineData("record R() : S(5); public record S(int B)", "{}", "91 05")]
+    [InlineData("record R(int A) { public string B { get; init; } = string.Empty; }", """{"a": 1}""", "92 01 A0")]
+    [InlineData("record R(int A) { public DayOfWeek? B { get; init; } = DayOfWeek.Friday; }", """{"a": 1}""", "92 01 05")]
+    [InlineData("record R(int A) { private const short C = -3; public long B { get; init; } = C * 2; }", """{"a": 1}""", "92 01 FA")]
+    [InlineData("record R(int A) { public TimeSpan? B { get; init; } = TimeSpan.FromTicks(7); }", """{"a": 1}""", "92 01 07")]
+    [InlineData(
+        "record R(int A) { public long B { get; set; } = Math.Max(2, int.MinValue); public int C { get; init; } }",
+        """{"a": 1, "c": 3}""",
+        "93 01 02 03")]
     [InlineData("record R() : S(0); public record S(int? B)", "{}", "91 00")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]

@@ -1,0 +1,49 @@
+using ReplicatedState.Analyzers.Determinism;
+
+namespace ReplicatedState.Analyzers.Tests.Determinism;
+
+public sealed class DerivedObjectTests
+{
+    [Theory]
+    [InlineData("_items.Add(⟦new Book(1)⟧);")]
+    [InlineData("_items[0] = ⟦new Book(1)⟧;")]
+    [InlineData("var book = new Book(1); _first = ⟦book⟧;")]
+    [InlineData("_first = _items.Count > 0 ? _items[0] : ⟦new Book(1)⟧;")]
+    [InlineData("_shelf = new Shelf(⟦new Book(1)⟧);")]
+    [InlineData("if (_byName.TryGetValue(\"a\", out List<Item>? found)) found.Add(⟦new Book(1)⟧);")]
+    public Task An_object_of_a_derived_class_that_is_stored_is_reported(string code) =>
+        Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1026", Source(code));
+
+    [Theory]
+    [InlineData("_items.Add(new Item(1));")]
+    [InlineData("_books.Add(new Book(1));")]
+    [InlineData("_shapes.Add(new Square(1));")]
+    [InlineData("_items.Remove(new Book(1));")]
+    [InlineData("_last = new Book(1);")]
+    [InlineData("_first = new Item(IdOf(new Book(1)));")]
+    [InlineData("List<Item> all = new() { new Book(1) }; all.Add(new Book(2)); _first = new Item(all.Count);")]
+    public Task An_object_that_has_its_declared_type_or_stays_out_of_the_state_is_not_reported(string code) =>
+        Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Source(code));
+
+    private static string Source(string code) =>
+        $$"""
+        record Item(int Id);
+        record Book(int Id) : Item(Id);
+        record Shelf(Item Top);
+        [MessagePack.Union(0, typeof(Square))] abstract record Shape;
+        record Square(int Side) : Shape;
+        [ReplicatedStateMachine("m")]
+        partial class M
+        {
+            [State] private readonly List<Item> _items = [];
+            [State] private readonly List<Book> _books = [];
+            [State] private readonly List<Shape> _shapes = [];
+            [State] private readonly Dictionary<string, List<Item>> _byName = [];
+            [State] private Item? _first;
+            [State] private Shelf? _shelf;
+            [Transient] private Item? _last;
+            [Command] public void Do() { {{code}} }
+            private static int IdOf(Item item) => item.Id;
+        }
+        """;
+}
