@@ -20,8 +20,14 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Above this multiple of the limit, nothing is tried: .NET may make a background collection a blocking one.</summary>
     private const int GarbageTimesMax = 2;
 
-    /// <summary>Large arrays, such as the buffers of large commands, count this many times less: they are only copied.</summary>
-    private const int LargeBytesDivisor = 8;
+    /// <summary>
+    /// Large arrays, such as the buffers of large commands, count this many times less. 250 MiB of them took 0.1 s, and 0.7 s if they held
+    /// references.
+    /// </summary>
+    private const int LargeBytesDivisor = 4;
+
+    /// <summary>The same for a background collection, which is tried because they may be garbage.</summary>
+    private const int LargeGarbageDivisor = 8;
 
     private TimeSpan _cpuTime = process.CpuTime;
     private long _allocatedAtRelease;
@@ -38,12 +44,12 @@ internal sealed partial class IdleMemoryRelease(
         _cpuTime = process.CpuTime;
         if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad(_allocatedAtRelease) || !process.AllowsPause)
             return;
-        long heapBytes = WeighHeap();
-        if (heapBytes <= HeapBytesLimit)
+        (long small, long large) = MeasureHeap();
+        if (small + (large / LargeBytesDivisor) <= HeapBytesLimit)
         {
             Release();
         }
-        else if (heapBytes <= GarbageTimesMax * HeapBytesLimit && IsAfterLoad(_allocatedAtCollection))
+        else if (small + (large / LargeGarbageDivisor) <= GarbageTimesMax * HeapBytesLimit && IsAfterLoad(_allocatedAtCollection))
         {
             // The excess may be garbage. Then the heap is small enough after the next interval.
             _allocatedAtCollection = process.AllocatedBytes;
@@ -64,13 +70,14 @@ internal sealed partial class IdleMemoryRelease(
             OnIntervalEnded();
     }
 
-    private long WeighHeap()
+    /// <summary>The two parts are told apart only where that matters, because it takes a small collection.</summary>
+    private (long Small, long Large) MeasureHeap()
     {
         long all = process.HeapBytes;
-        if (all <= HeapBytesLimit || all > LargeBytesDivisor * GarbageTimesMax * HeapBytesLimit)
-            return all;
+        if (all <= HeapBytesLimit || all > LargeGarbageDivisor * GarbageTimesMax * HeapBytesLimit)
+            return (all, 0);
         long large = process.MeasureLargeBytes();
-        return process.HeapBytes - large + (large / LargeBytesDivisor);
+        return (process.HeapBytes - large, large);
     }
 
     private bool IsAfterLoad(long allocatedBefore) => process.AllocatedBytes - allocatedBefore >= AllocatedBytesMin;

@@ -123,9 +123,13 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         Continue(client, incoming, offer);
     }
 
+    /// <summary>A running transfer that still fits goes on while space is low: its end frees the older snapshot and the log.</summary>
+    private string? WhyNoSpace(Incoming? running) =>
+        running is not null && MissingBytes(running.Receiver) <= space.FreeBytes / 2 ? null : space.Refusal;
+
     private string? WhyRefuse(in SnapshotMessage offer, Incoming? running)
     {
-        if (space.Refusal is { } lowSpace)
+        if (WhyNoSpace(running?.Position == offer.Position ? running : null) is { } lowSpace)
             return lowSpace;
         if (offer.Header!.ClusterGuid != node.Identity.ClusterGuid)
             return $"The snapshot is of the cluster {offer.Header.ClusterGuid}, not of this one.";
@@ -158,9 +162,7 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         if (chunk.Content.Length > incoming.ChunkBytes)
             throw new InvalidSnapshotException(
                 $"A snapshot was announced in chunks of {incoming.ChunkBytes} bytes, and one at {chunk.Bytes} has {chunk.Content.Length}.");
-
-        // A transfer that still fits goes on: its end frees the older snapshot and the log.
-        if (space.Refusal is { } lowSpace && MissingBytes(incoming.Receiver) > space.FreeBytes / 2)
+        if (WhyNoSpace(incoming) is { } lowSpace)
         {
             Forget(chunk.Group);
             Answer(from, chunk, SnapshotMessageKind.Refused, 0, lowSpace);

@@ -79,8 +79,8 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     public void Pump(long nowMs)
     {
         _rate.BytesPerSecond = node.Options.Transport.SnapshotBytesPerSecond;
-        for (int i = _transfers.Count - 1; i >= 0; i--)
-            Pump(_transfers[i], nowMs);
+        PumpAll(toVoters: true, nowMs); // they get the rate first
+        PumpAll(toVoters: false, nowMs);
         for (int i = 0; i < _waiting.Count; i++)
         {
             if (!IsTurnOf(_waiting[i], nowMs))
@@ -98,6 +98,15 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             transfer.Dispose();
         _transfers.Clear();
         _waiting.Clear();
+    }
+
+    private void PumpAll(bool toVoters, long nowMs)
+    {
+        for (int i = _transfers.Count - 1; i >= 0; i--)
+        {
+            if (IsVoter(_transfers[i].Client, _transfers[i].To) == toVoters)
+                Pump(_transfers[i], nowMs);
+        }
     }
 
     private bool IsTurnOf(Request request, long nowMs)

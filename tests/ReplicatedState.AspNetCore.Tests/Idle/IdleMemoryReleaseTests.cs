@@ -75,10 +75,11 @@ public sealed class IdleMemoryReleaseTests : IDisposable
     }
 
     [Theory]
-    [InlineData(392, 0, 1)]
-    [InlineData(400, 1, 0)]
+    [InlineData(196, 0, 1)]
+    [InlineData(200, 1, 0)]
+    [InlineData(904, 1, 0)]
     [InlineData(912, 0, 0)]
-    public void Large_arrays_count_an_eighth(long largeMebibytes, int collections, int releases)
+    public void Large_arrays_count_less(long largeMebibytes, int collections, int releases)
     {
         (_process.HeapBytes, _process.LargeBytes) = ((largeMebibytes + 15) << 20, largeMebibytes << 20);
 

@@ -27,6 +27,7 @@ public sealed class SnapshotSpaceTests
         Assert.Contains("has too little space for a snapshot", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0UL, node.Group()!.SnapshotIndex);
         SetFree(cluster, node, Plenty);
+        cluster.RunFor(1000);
         Assert.Null(node.Group()!.SnapshotTrouble);
         Assert.Equal(AdministrationStatus.Done, OrderSnapshot(cluster, node).Status);
     }

@@ -52,8 +52,10 @@ internal sealed class CatchingUp(long settleMs)
     {
         if (message.Kind is not (MessageKind.Append or MessageKind.Heartbeat or MessageKind.Snapshot))
             return;
+
+        // During a silence, the leader may have committed and compacted what this replica lacks.
+        _knowsCommit = message.Kind != MessageKind.Heartbeat || (_knowsCommit && nowMs - _heardAtMs < QuestionIntervalMs);
         Note(message.Commit, nowMs);
-        _knowsCommit |= message.Kind != MessageKind.Heartbeat;
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs);
     }
 

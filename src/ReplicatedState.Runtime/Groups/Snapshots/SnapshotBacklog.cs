@@ -4,6 +4,7 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed class SnapshotBacklog(long nowMs)
 {
     private long _entries;
+    private (long Entries, long Bytes, long AtMs) _before;
 
     /// <summary>The size of the entries that were applied since.</summary>
     public long Bytes { get; private set; }
@@ -18,14 +19,22 @@ internal sealed class SnapshotBacklog(long nowMs)
     public ulong SnapshotInEntries { get; private set; }
 
     /// <summary>Entries were applied.</summary>
-    public void Add(int entries, long bytes) => (_entries, Bytes) = (_entries + entries, Bytes + bytes);
+    public void Add(long entries, long bytes) => (_entries, Bytes) = (_entries + entries, Bytes + bytes);
 
     /// <summary>A snapshot was taken or installed.</summary>
     public void Reset(long snapshotBytes, long nowMs)
     {
         SnapshotInEntries = (ulong)((double)snapshotBytes * _entries / Math.Max(1, Bytes));
+        _before = (_entries, Bytes, SnapshotAtMs);
         (_entries, Bytes) = (0, 0);
         SnapshotBytes = snapshotBytes;
         SnapshotAtMs = nowMs;
+    }
+
+    /// <summary>The last snapshot wasn't written, so the log before it counts again. Its size stays known.</summary>
+    public void Restore()
+    {
+        Add(_before.Entries, _before.Bytes);
+        SnapshotAtMs = _before.AtMs;
     }
 }

@@ -77,7 +77,7 @@ internal sealed class SnapshotCapture(
         // Until a snapshot has been read, the log behind it may be the only copy of the state.
         if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
-        _failures.ClearIfFitting();
+        _failures.ClearIfFitting(nowMs);
         if (schedule.IsDue(nowMs))
             TryRequest();
     }
@@ -164,6 +164,7 @@ internal sealed class SnapshotCapture(
     public void OnUnfitting(ulong index)
     {
         _failures.OnUnfitting(index, _capturedBytes, core.Clock.MonotonicMs);
+        backlog.Restore();
         End();
     }
 

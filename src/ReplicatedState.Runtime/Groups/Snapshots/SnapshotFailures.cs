@@ -11,6 +11,7 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     private const long RetryAfterMsMax = 60 * 60 * 1000;
     private int _count;
     private long? _unfittingBytes;
+    private long _spaceKnownAtMs;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
     public SnapshotTrouble? Trouble { get; private set; }
@@ -35,15 +36,16 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     {
         Postpone(nowMs);
         _unfittingBytes = bytes;
+        _spaceKnownAtMs = nowMs + (2L * node.Options.Storage.SpaceCheckIntervalMs); // the watched figure may be from before
         Report(index, string.Create(
             CultureInfo.InvariantCulture,
             $"has too little space for a snapshot of {bytes} bytes: make room for twice that. The machine goes on, and the log grows."));
     }
 
     /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
-    public void ClearIfFitting()
+    public void ClearIfFitting(long nowMs)
     {
-        if (_unfittingBytes is { } bytes && schedule.HasRoomFor(bytes))
+        if (_unfittingBytes is { } bytes && nowMs >= _spaceKnownAtMs && schedule.HasRoomFor(bytes))
             Clear();
     }
 
