@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
 
@@ -25,28 +23,35 @@ internal static class DerivedObject
                 Conversion: { IsReference: true, IsImplicit: true, IsIdentity: false },
             }
             && body.Source is { } source
-            && IsStored(operation, source)
+            && IsStored(operation, body)
             && source.IsNestedState(declared))
             facts.Add(DeterminismRules.DerivedObject, operation.Syntax, actual.ToShortName(), declared.ToShortName());
     }
 
-    private static bool IsStored(IOperation value, SourceValues source) => value.Parent switch
+    private static bool IsStored(IOperation value, Body body) => value.Parent switch
     {
         null => false,
-        IConversionOperation { IsImplicit: true } or IConditionalOperation or ICoalesceOperation => IsStored(value.Parent, source),
-        IArgumentOperation { Parent: IInvocationOperation call } => Adding.Contains(call.TargetMethod.Name)
-            && IsOfCollection(call.TargetMethod)
-            && !IsLocal(call.Instance),
+        IConditionalOperation or ICoalesceOperation => IsStored(value.Parent, body),
+        IArgumentOperation { Parent: IInvocationOperation call } =>
+            Adding.Contains(call.TargetMethod.Name) && IsOfCollection(call.TargetMethod) && IsInState(call.Instance, body),
         ISimpleAssignmentOperation { Target: IPropertyReferenceOperation { Property.IsIndexer: true } element } =>
-            IsOfCollection(element.Property) && !IsLocal(element.Instance),
-        var parent => StoredValue.Of(parent).Member is { } member
-            && (member.HasAttribute(KnownNames.StateAttribute) || source.IsNestedState(member)),
+            IsOfCollection(element.Property) && IsInState(element.Instance, body),
+        var parent => StoredValue.Of(parent).Member is { } member && IsState(member, body),
     };
 
-    /// <summary>A collection that the method itself declares may only help to compute something.</summary>
-    private static bool IsLocal(IOperation? collection) => collection is IInstanceReferenceOperation
-        || (collection is ILocalReferenceOperation { Local.DeclaringSyntaxReferences: var declarations }
-            && declarations.Any(static reference => reference.GetSyntax() is VariableDeclaratorSyntax));
+    private static bool IsInState(IOperation? collection, Body body) => Body.Unwrap(collection) switch
+    {
+        IPropertyReferenceOperation { Property.IsIndexer: true } element => IsInState(element.Instance, body),
+        IMemberReferenceOperation reference => IsState(reference.Member, body),
+        ILocalReferenceOperation local => (body.ValueOf(local.Local) ?? body.SourceOf(local.Local)) is { } origin
+            && origin.Syntax.SpanStart < local.Syntax.SpanStart
+            && !origin.Syntax.Span.Contains(local.Syntax.Span)
+            && IsInState(origin, body),
+        _ => false,
+    };
+
+    private static bool IsState(ISymbol member, Body body) =>
+        member.HasAttribute(KnownNames.StateAttribute) || body.Source!.IsNestedState(member);
 
     private static bool IsOfCollection(ISymbol member) =>
         member.ContainingNamespace.ToDisplayString().StartsWith("System.Collections.", StringComparison.Ordinal);

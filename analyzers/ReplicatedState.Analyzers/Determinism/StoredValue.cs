@@ -14,9 +14,7 @@ internal static class StoredValue
         IFieldInitializerOperation initializer => (initializer.InitializedFields.FirstOrDefault(), initializer.Value),
         IPropertyInitializerOperation initializer => (initializer.InitializedProperties.FirstOrDefault(), initializer.Value),
         ISimpleAssignmentOperation { Target: IMemberReferenceOperation target } assignment => (target.Member, assignment.Value),
-
-        // Without a conversion, the value has the declared type, and there is nothing to look for.
-        IArgumentOperation { Parameter: { } parameter, Value: IConversionOperation or IConditionalOperation } argument =>
+        IArgumentOperation { Parameter: { Type: { IsReferenceType: true, IsSealed: false } } parameter } argument =>
             (StoredIn(parameter), argument.Value),
         _ => (null, null),
     };

@@ -28,11 +28,9 @@ internal static class CapturedParameters
         bool IsEncoded(IParameterSymbol parameter) => slots.Any(slot => slot is not null && ObjectParser.Matches(parameter, slot));
 
         // Decoding calls a constructor whose parameters are all encoded. Another one may have passed any value.
-        bool IsGivenFromOutside(IParameterSymbol captured) => !IsEncoded(captured)
-            && type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters).Any(given => !IsEncoded(given)
-                && given.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax().Parent?.Parent
-                    is ConstructorDeclarationSyntax { Initializer: { } passed }
-                && passed.DescendantTokens().Any(token => token.ValueText == given.Name));
+        bool IsGivenFromOutside(IParameterSymbol captured) => !IsEncoded(captured) && type.InstanceConstructors
+            .SelectMany(static constructor => constructor.Parameters)
+            .Any(given => !IsEncoded(given) && IsPassedOn(given));
     }
 
     /// <summary>The captured parameters that a machine changes outside of its state.</summary>
@@ -45,6 +43,11 @@ internal static class CapturedParameters
         .SelectMany(static constructor => constructor.Parameters)
         .Where(parameter => !type.GetMembers($"<{parameter.Name}>P").IsEmpty
             && !encoded.Any(slot => slot is IPropertySymbol { GetMethod: { } getter } && HiddenFields.Mentions(getter, parameter.Name)));
+
+    private static bool IsPassedOn(IParameterSymbol parameter) =>
+        parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax().Parent?.Parent
+            is ConstructorDeclarationSyntax { Initializer: { } passed }
+        && passed.DescendantTokens().Any(token => token.ValueText == parameter.Name);
 
     private static bool IsChanged(IParameterSymbol parameter) => parameter.ContainingType.GetMembers()
         .OfType<IMethodSymbol>()

@@ -142,7 +142,7 @@ internal static class ObjectParser
         !new RepeatableValue(compilation).Holds(slot, constructor) ? member : member with
         {
             IsRepeatable = member.Role == MemberRole.Assignment,
-            PortableInitializer = MemberInitializer.Of(slot) is { } initializer && !MemberInitializer.IsSetByCode(slot, constructor)
+            PortableInitializer = MemberInitializer.Of(slot) is { } initializer && !RepeatableValue.MayBeReplaced(slot, constructor)
                 ? PortableValue.Of(initializer, compilation)
                 : null,
         };

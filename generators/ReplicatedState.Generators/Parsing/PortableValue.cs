@@ -21,12 +21,18 @@ internal static class PortableValue
 #pragma warning restore RS1030
     }
 
+    /// <summary>The initializer is that of the open type, whose type parameters don't exist in generated code.</summary>
+    private static bool CanBeNamed(ITypeSymbol type, Compilation compilation) =>
+        type.ContainingType is not { IsGenericType: true }
+        && type is not INamedTypeSymbol { IsFileLocal: true }
+        && compilation.IsSymbolAccessibleWithin(type, compilation.Assembly);
+
     private static string? Of(ExpressionSyntax value, SemanticModel model)
     {
         if (model.GetTypeInfo(value).Type is not { } type)
             return null;
         if (model.GetConstantValue(value) is { HasValue: true, Value: { } constant })
-            return $"({type.ToDeclaredName()})({DefaultValue.OfConstant(constant, type)})";
+            return CanBeNamed(type, model.Compilation) ? $"({type.ToDeclaredName()})({DefaultValue.OfConstant(constant, type)})" : null;
         if (model.GetSymbolInfo(value).Symbol is not { IsStatic: true, DeclaredAccessibility: Accessibility.Public } member
             || member.ContainingNamespace is not { Name: "System", ContainingNamespace.IsGlobalNamespace: true })
             return null;

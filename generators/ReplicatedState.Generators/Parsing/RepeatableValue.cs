@@ -30,6 +30,11 @@ internal sealed class RepeatableValue(Compilation compilation)
         && Holds(MemberInitializer.Of(member))
         && StatementsFor(member, constructor.ContainingType, MemberInitializer.Bodies(constructor)).All(Holds);
 
+    /// <summary>Whether a constructor may replace what a member's initializer gives it.</summary>
+    public static bool MayBeReplaced(ISymbol member, IMethodSymbol constructor) =>
+        StatementsFor(member, constructor.ContainingType, MemberInitializer.Bodies(constructor)).Any()
+        || ConstructedValue.IsSet(member, constructor, out _);
+
     private bool Holds(SyntaxNode? code)
     {
         if (code is null)

@@ -10,6 +10,7 @@ public sealed class DerivedObjectTests
     [InlineData("var book = new Book(1); _first = ⟦book⟧;")]
     [InlineData("_first = _items.Count > 0 ? _items[0] : ⟦new Book(1)⟧;")]
     [InlineData("_shelf = new Shelf(⟦new Book(1)⟧);")]
+    [InlineData("List<Item> named = _byName[\"a\"]; named.Add(⟦new Book(1)⟧);")]
     [InlineData("if (_byName.TryGetValue(\"a\", out List<Item>? found)) found.Add(⟦new Book(1)⟧);")]
     public Task An_object_of_a_derived_class_that_is_stored_is_reported(string code) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1026", Source(code));
@@ -19,7 +20,8 @@ public sealed class DerivedObjectTests
     [InlineData("_books.Add(new Book(1));")]
     [InlineData("_shapes.Add(new Square(1));")]
     [InlineData("_items.Remove(new Book(1));")]
-    [InlineData("_last = new Book(1);")]
+    [InlineData("_last = new Book(1); _recent[0] = new Book(2);")]
+    [InlineData("_shapes.Add(_items.Count > 0 ? new Tile(1) : new Square(2)); _square = new Square(3);")]
     [InlineData("_first = new Item(IdOf(new Book(1)));")]
     [InlineData("List<Item> all = new() { new Book(1) }; all.Add(new Book(2)); _first = new Item(all.Count);")]
     public Task An_object_that_has_its_declared_type_or_stays_out_of_the_state_is_not_reported(string code) =>
@@ -30,8 +32,9 @@ public sealed class DerivedObjectTests
         record Item(int Id);
         record Book(int Id) : Item(Id);
         record Shelf(Item Top);
-        [MessagePack.Union(0, typeof(Square))] abstract record Shape;
+        [MessagePack.Union(0, typeof(Square)), MessagePack.Union(1, typeof(Tile))] abstract record Shape;
         record Square(int Side) : Shape;
+        record Tile(int Side) : Square(Side);
         [ReplicatedStateMachine("m")]
         partial class M
         {
@@ -41,7 +44,9 @@ public sealed class DerivedObjectTests
             [State] private readonly Dictionary<string, List<Item>> _byName = [];
             [State] private Item? _first;
             [State] private Shelf? _shelf;
+            [State] private Square? _square;
             [Transient] private Item? _last;
+            [Transient] private readonly Dictionary<int, Item> _recent = [];
             [Command] public void Do() { {{code}} }
             private static int IdOf(Item item) => item.Id;
         }

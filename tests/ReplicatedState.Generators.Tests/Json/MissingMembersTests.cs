@@ -65,6 +65,10 @@ public sealed class MissingMembersTests
         "record R(int A) { public long B { get; set; } = Math.Max(2, int.MinValue); public int C { get; init; } }",
         """{"a": 1, "c": 3}""",
         "93 01 02 03")]
+    [InlineData(
+        "record R(S<int> A); public record S<T>(T Item) { public enum E { X, Y } public E? Order { get; init; } = E.Y; }",
+        """{"a": {"item": 1, "order": "y"}}""",
+        "91 92 01 01")]
     [InlineData("record R() : S(0); public record S(int? B)", "{}", "91 00")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -180,6 +184,10 @@ public sealed class MissingMembersTests
         "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
         "record R : S { public R(int a) { A = a; if (a < 0) B = 0; } public int A { get; } } public record S(int B = 4)",
+        """{"a": 1}""",
+        "lacks 'b', a whole number from -2147483648 to 2147483647")]
+    [InlineData(
+        "class R { public R(int a) => (A, B) = (a, 0); public int A { get; } public int B { get; init; } = int.MaxValue; }",
         """{"a": 1}""",
         "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData("class R { public int A { get; set; } }", "{}", "lacks 'a', a whole number from -2147483648 to 2147483647")]
