@@ -95,5 +95,19 @@ public sealed class CatchingUpTests
         Assert.Equal(3UL, _replica.Committed);
     }
 
+    [Fact]
+    public void A_replica_asks_for_the_commit_index_if_only_heartbeats_follow_a_long_silence()
+    {
+        Hear(MessageKind.Append, commit: 3, atMs: 1000);
+        Hear(MessageKind.Heartbeat, commit: 3, atMs: 5000);
+        Assert.False(_replica.IsQuestionDue(nowMs: 7000));
+
+        Hear(MessageKind.Heartbeat, commit: 3, atMs: 20_000);
+        Assert.Equal((true, false), (_replica.IsQuestionDue(nowMs: 20_000), _replica.IsQuestionDue(nowMs: 20_050)));
+
+        _replica.OnReadConfirmed(45);
+        Assert.Equal((false, 45UL), (_replica.IsQuestionDue(nowMs: 30_000), _replica.Committed));
+    }
+
     private void Hear(MessageKind kind, ulong commit, long atMs) => _replica.Hear(new Message { Kind = kind, Commit = commit }, atMs);
 }

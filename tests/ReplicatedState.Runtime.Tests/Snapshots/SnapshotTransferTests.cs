@@ -103,23 +103,6 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public void A_follower_that_was_cut_off_learns_of_its_lag_before_a_snapshot_is_offered()
-    {
-        TestCluster cluster = TestCluster.Formed(3, raft: Raft);
-        TestNode straggler = cluster.Nodes.First(node => !node.Leads());
-        cluster.RunFor(2000);
-        cluster.Network.Isolate(straggler.Address, cluster.Nodes.Where(node => node != straggler).Select(node => node.Address));
-        cluster.RunFor(6000);
-        MakeThemLagBehind(cluster);
-        _ = new TransferObserver(cluster) { Fate = static _ => FrameFate.Lost };
-
-        cluster.Network.Heal();
-
-        cluster.RunUntil(() => straggler.Group()!.BehindMs > 0);
-        Assert.Equal(cluster.Leader.Group()!.Commit, straggler.Group()!.LeaderCommit);
-    }
-
-    [Fact]
     public void A_voter_does_not_wait_for_the_transfers_to_learners()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler);
