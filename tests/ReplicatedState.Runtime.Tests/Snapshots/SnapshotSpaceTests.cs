@@ -33,6 +33,21 @@ public sealed class SnapshotSpaceTests
     }
 
     [Fact]
+    public void The_log_before_a_snapshot_that_did_not_fit_counts_for_the_next_one()
+    {
+        TestCluster cluster = Formed(1, logBytes: StateBytes * 3 / 2);
+        TestNode node = cluster.Leader;
+        Write(cluster, TestCluster.Machine);
+        SetFree(cluster, node, StateBytes / 2);
+        Assert.Equal(AdministrationStatus.Refused, OrderSnapshot(cluster, node).Status);
+        SetFree(cluster, node, Plenty);
+
+        Write(cluster, TestCluster.Machine);
+
+        cluster.RunUntil(() => node.Group()!.SnapshotIndex > 0);
+    }
+
+    [Fact]
     public void A_leader_takes_a_snapshot_for_a_replica_without_state_only_when_it_fits()
     {
         TestCluster cluster = Formed(3);
@@ -83,11 +98,11 @@ public sealed class SnapshotSpaceTests
         cluster.RunUntil(() => Machines.All(machine => straggler.Group(machine)!.SnapshotsInstalled > 0), withinMs: 60_000);
     }
 
-    private static TestCluster Formed(int size)
+    private static TestCluster Formed(int size, long logBytes = Plenty)
     {
         var cluster = new TestCluster(
             size,
-            raft: TestCluster.Raft with { TrailingLogs = 0 },
+            raft: TestCluster.Raft with { TrailingLogs = 0, SnapshotLogBytes = logBytes },
             machines: [.. Machines.Select(static name => new MachineRegistration(name, StateMachineDefinition.Of<Tally>()))]);
         foreach (TestNode node in cluster.Nodes)
         {

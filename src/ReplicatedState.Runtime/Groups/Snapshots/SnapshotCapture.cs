@@ -155,7 +155,6 @@ internal sealed class SnapshotCapture(
     public void OnFlawed(ulong index, string flaw)
     {
         End();
-        _sinceReadBack = ReadBackEvery;
         if (machine.HaltReason is null)
             _failures.OnFlawed(index, flaw, core.Clock.MonotonicMs);
     }
