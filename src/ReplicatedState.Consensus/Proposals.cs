@@ -25,11 +25,13 @@ public sealed partial class RaftCore
         if (batch.IsEmpty)
             return new ProposeResult(ProposeOutcome.Accepted, first, _term, _leader, BusyReason.None);
         long bytes = 0;
+        long timeMs = StampNext();
         foreach (ref readonly ProposalData proposal in batch)
-            bytes += AppendOwn(proposal.Kind, proposal.Payload);
+            bytes += AppendOwn(proposal.Kind, proposal.Payload, timeMs);
         _uncommitted.Enqueue((_log.Last.Index, bytes));
         _uncommittedBytes += bytes;
         BroadcastAppend();
+        SendRemainingEntries(); // a batch may need several messages, and the others mustn't wait for an answer to the first
         return new ProposeResult(ProposeOutcome.Accepted, first, _term, _leader, BusyReason.None);
     }
 
@@ -47,13 +49,14 @@ public sealed partial class RaftCore
     }
 
     /// <summary>Appends one entry of the current term. Returns its size in byte limits.</summary>
-    private long AppendOwn(EntryKind kind, Payload payload)
+    private long AppendOwn(EntryKind kind, Payload payload, long? timeMs = null)
     {
-        long time = _logClock.Stamp(_log.LastLogTimeMs, Clock, Members.Voters, _progress);
-        var entry = new Entry(_log.Last.Index + 1, _term, kind, time, payload);
+        var entry = new Entry(_log.Last.Index + 1, _term, kind, timeMs ?? StampNext(), payload);
         AppendEntry(entry);
         return entry.SizeBytes;
     }
+
+    private long StampNext() => _logClock.Stamp(_log.LastLogTimeMs, Clock, Members.Voters, _progress);
 
     private void ReleaseUncommitted()
     {

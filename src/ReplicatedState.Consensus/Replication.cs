@@ -14,7 +14,10 @@ public sealed partial class RaftCore
     }
 
     /// <summary>Reports that entries are in memory for which <see cref="ILogReader.Prefetch"/> returned false.</summary>
-    public void OnEntriesFetched()
+    public void OnEntriesFetched() => SendRemainingEntries();
+
+    /// <summary>Sends each member the entries that it hasn't been sent, as far as its window allows.</summary>
+    private void SendRemainingEntries()
     {
         for (int i = 0; _role == RaftRole.Leader && i < _progress.Count; i++)
         {

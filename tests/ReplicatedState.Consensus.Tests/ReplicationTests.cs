@@ -15,6 +15,20 @@ public sealed class ReplicationTests
         Assert.All(cluster.Nodes, node => Assert.Equal(Enumerable.Range(0, 20).Select(i => $"c{i}"), node.Applied));
     }
 
+    [Theory]
+    [InlineData(100, 7)]
+    [InlineData(2, 4)]
+    public void A_batch_of_several_messages_leaves_at_once_as_far_as_the_window_allows(int messagesMax, int sent)
+    {
+        var cluster = new TestCluster(3, config => config with { AppendEntriesMax = 2, InflightMessagesMax = messagesMax });
+        TestNode leader = cluster.Elect(1);
+
+        leader.Core.Propose([.. Enumerable.Repeat(new ProposalData(EntryKind.Command, Payload.Of([1])), 7)]);
+        leader.Pump();
+
+        Assert.Equal([sent, sent], cluster.TakeMessages().GroupBy(m => m.To).Select(appends => appends.Sum(m => m.Entries.Length)));
+    }
+
     [Fact]
     public void Appends_are_sent_before_the_leaders_disk_has_the_entries_and_followers_alone_can_commit_them()
     {
