@@ -9,6 +9,9 @@ internal sealed class ApplyHashChain
 {
     private const int HeaderSize = 16 + 8 + 8 + 1 + 4 + 1;
 
+    /// <summary>Such a reply is hashed in one piece with the header, which gives the same value sooner.</summary>
+    private const int ShortReplyBytesMax = 26;
+
     /// <summary>Takes the place of an entry's kind for timers; no kind has this number.</summary>
     private const byte TimerKind = 0xFF;
 
@@ -32,14 +35,20 @@ internal sealed class ApplyHashChain
 
     private void Append(in Entry entry, byte kind, uint commandId, ReplicatedReply reply)
     {
-        Span<byte> header = stackalloc byte[HeaderSize];
+        Span<byte> header = stackalloc byte[HeaderSize + ShortReplyBytesMax];
         BinaryPrimitives.WriteUInt128LittleEndian(header, Value);
         BinaryPrimitives.WriteUInt64LittleEndian(header[16..], entry.Index);
         BinaryPrimitives.WriteUInt64LittleEndian(header[24..], entry.Term);
         header[32] = kind;
         BinaryPrimitives.WriteUInt32LittleEndian(header[33..], commandId);
         header[37] = (byte)reply.Status;
-        _hash.Append(header);
+        if (reply.Bytes.TryCopyTo(header[HeaderSize..]))
+        {
+            Value = XxHash128.HashToUInt128(header[..(HeaderSize + reply.Bytes.Length)]);
+            return;
+        }
+
+        _hash.Append(header[..HeaderSize]);
         _hash.Append(reply.Bytes);
         Value = _hash.GetCurrentHashAsUInt128();
         _hash.Reset();

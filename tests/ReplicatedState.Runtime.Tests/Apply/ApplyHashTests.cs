@@ -1,4 +1,6 @@
+using System.IO.Hashing;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 
 namespace ReplicatedState.Runtime.Tests.Apply;
@@ -6,6 +8,21 @@ namespace ReplicatedState.Runtime.Tests.Apply;
 /// <summary>Every kind of difference between two replicas changes the apply hash.</summary>
 public sealed class ApplyHashTests
 {
+    [Fact]
+    public void A_reply_of_any_length_is_hashed_behind_the_header()
+    {
+        byte[] header = [.. new byte[16], 7, .. new byte[7], 3, .. new byte[7], (byte)EntryKind.Command, 9, 0, 0, 0, (byte)ReplyStatus.Ok];
+        for (int length = 0; length < 300; length++)
+        {
+            byte[] reply = [.. Enumerable.Range(1, length).Select(static value => (byte)value)];
+            var chain = new ApplyHashChain();
+
+            chain.Append(new Entry(7, 3, EntryKind.Command, 0, Payload.Empty), 9, new ReplicatedReply(ReplyStatus.Ok, reply));
+
+            Assert.Equal(XxHash128.HashToUInt128([.. header, .. reply]), chain.Value);
+        }
+    }
+
     [Fact]
     public void Equal_logs_give_equal_hashes() => Assert.Equal(HashAfter(_ => { }), HashAfter(_ => { }));
 

@@ -18,7 +18,12 @@ internal sealed class SessionTable(ReplyStore replies)
     /// <summary>The session with the earliest last use.</summary>
     public Session? Oldest => _oldest;
 
-    public bool TryGet(ulong id, [NotNullWhen(true)] out Session? session) => _byId.TryGetValue(id, out session);
+    public bool TryGet(ulong id, [NotNullWhen(true)] out Session? session)
+    {
+        // A command's session is looked up before it runs and after, and the next command often has the same one.
+        session = _newest;
+        return session?.Id == id || _byId.TryGetValue(id, out session);
+    }
 
     /// <summary>Opens a session, used now.</summary>
     public Session Open(ulong id, long nowMs)
