@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Status;
@@ -8,7 +9,7 @@ using ReplicatedState.Runtime.Recovery;
 namespace ReplicatedState.AspNetCore.Administration;
 
 /// <summary>Answers requests about the replicated data as a whole: a backup, the log, and a comparison of the states.</summary>
-internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataRequests> logger)
+internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicationLifetime lifetime, ILogger<DataRequests> logger)
 {
     private const ulong DefaultEntries = 100;
     private static readonly TimeSpan ElectionWait = TimeSpan.FromSeconds(10);
@@ -17,13 +18,22 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
     public async Task BackupAsync(HttpContext context)
     {
         await AdministrationBody.ReadAsync(context).ConfigureAwait(false);
-        using Backup backup = await OpenBackupAsync(context).ConfigureAwait(false);
+        TimeSpan timeout = context.Request.Timeout(ClusterChanges.SnapshotTimeout);
+        using Backup backup = await OpenBackupAsync(context, timeout).ConfigureAwait(false);
         context.Response.ContentType = "application/octet-stream";
         context.Response.ContentLength = backup.Length;
         context.Response.Headers.CacheControl = "no-store";
+
+        // A caller that doesn't read would keep the log from being compacted, and the host from stopping.
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
         try
         {
-            await backup.WriteToAsync(context.Response.Body, context.RequestAborted).ConfigureAwait(false);
+            await backup.WriteToAsync(context.Response.Body, timeout, end.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException)
+        {
+            LogBackupEnded(logger, lifetime.ApplicationStopping.IsCancellationRequested ? "the node stops" : "the caller stopped reading");
+            BrokenAnswer.BreakOff(context);
         }
         catch (StorageFailedException failure)
         {
@@ -56,9 +66,8 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
     }
 
     /// <summary>Backups run unattended, so an election must not make one fail.</summary>
-    private async Task<Backup> OpenBackupAsync(HttpContext context)
+    private async Task<Backup> OpenBackupAsync(HttpContext context, TimeSpan timeout)
     {
-        TimeSpan timeout = context.Request.Timeout(ClusterChanges.SnapshotTimeout);
         bool allowStale = context.Request.Flag("allow_stale", otherwise: false);
         bool withLog = context.Request.Flag("log", otherwise: false);
         long start = TimeProvider.System.GetTimestamp();
@@ -79,4 +88,7 @@ internal sealed partial class DataRequests(ClusterChanges cluster, ILogger<DataR
 
     [LoggerMessage(142, LogLevel.Error, "A backup was broken off: {Reason} Check this node's disk, and save from another node")]
     private static partial void LogBackupFailed(ILogger logger, string reason);
+
+    [LoggerMessage(143, LogLevel.Warning, "The download of a backup was broken off, because {Reason}")]
+    private static partial void LogBackupEnded(ILogger logger, string reason);
 }

@@ -42,22 +42,31 @@ public sealed class Backup : IDisposable
 
     /// <summary>Writes the file, a piece at a time. <c>rsctl backup verify</c> checks the result.</summary>
     /// <exception cref="StorageFailedException">A snapshot or an entry can't be read.</exception>
-    public async Task WriteToAsync(Stream destination, CancellationToken cancellationToken = default)
+    public Task WriteToAsync(Stream destination, CancellationToken cancellationToken = default) =>
+        WriteToAsync(destination, Timeout.InfiniteTimeSpan, cancellationToken);
+
+    /// <summary>Closes the snapshots, and lets the node compact its log.</summary>
+    public void Dispose() => _source.Dispose();
+
+    /// <summary>Writes the file, and is cancelled if the destination doesn't take a piece within a time.</summary>
+    internal async Task WriteToAsync(Stream destination, TimeSpan patience, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(destination);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
             foreach (ReadOnlyMemory<byte> piece in _pieces)
-                await destination.WriteAsync(piece, cancellationToken).ConfigureAwait(false);
+            {
+                limit.CancelAfter(patience);
+                await destination.WriteAsync(piece, limit.Token).ConfigureAwait(false);
+                limit.CancelAfter(Timeout.InfiniteTimeSpan);
+            }
         }
         catch (Exception error) when (error is LogReadException or InvalidSnapshotException)
         {
             throw new StorageFailedException(error.Message, error);
         }
     }
-
-    /// <summary>Closes the snapshots, and lets the node compact its log.</summary>
-    public void Dispose() => _source.Dispose();
 
     private static IEnumerable<ReadOnlyMemory<byte>> Encrypt(
         IEnumerable<ReadOnlyMemory<byte>> pieces, EncryptionKey key, byte[] context, IEntropy entropy)
