@@ -40,6 +40,13 @@ internal static class ObjectPool<T>
         own.Add(new Slot(item));
     }
 
+    /// <summary>Leaves the objects to the garbage collector, except the few that each thread keeps.</summary>
+    public static void Clear()
+    {
+        lock (Gate)
+            Shared.Clear();
+    }
+
     private static void Move(List<Slot> from, List<Slot> to, int keptMax)
     {
         lock (Gate)

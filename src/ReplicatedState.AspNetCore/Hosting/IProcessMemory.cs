@@ -18,6 +18,9 @@ internal interface IProcessMemory
     /// <summary>False while the application has asked the garbage collector to avoid pauses.</summary>
     bool AllowsPause { get; }
 
+    /// <summary>Makes garbage of the buffers that wait for reuse.</summary>
+    void EmptyPools();
+
     /// <summary>Starts a full collection that runs beside the other threads, unless the application has turned those off.</summary>
     void CollectInBackground();
 

@@ -52,6 +52,7 @@ internal sealed partial class IdleMemoryRelease(
         else if (small + (large / LargeGarbageDivisor) <= GarbageTimesMax * HeapBytesLimit && IsAfterLoad(_allocatedAtCollection))
         {
             // The excess may be garbage. Then the heap is small enough after the next interval.
+            process.EmptyPools();
             _allocatedAtCollection = process.AllocatedBytes;
             process.CollectInBackground();
         }
@@ -84,6 +85,7 @@ internal sealed partial class IdleMemoryRelease(
 
     private void Release()
     {
+        process.EmptyPools();
         _allocatedAtRelease = process.AllocatedBytes;
         long began = time.GetTimestamp();
         long mebibytes = process.Release() >> 20;

@@ -23,6 +23,8 @@ internal sealed partial class ProcessMemory : IProcessMemory
         return large.SizeAfterBytes - large.FragmentationAfterBytes;
     }
 
+    public void EmptyPools() => ProcessPools.Empty();
+
     public void CollectInBackground()
     {
         if (GCSettings.LatencyMode == GCLatencyMode.Interactive)

@@ -23,4 +23,7 @@ public sealed class RequestSlabs : IPayloadPool
 
     /// <inheritdoc/>
     public void Return(PayloadSlab slab) => _slabs.Return(slab);
+
+    /// <inheritdoc cref="SlabPool.FreeUnused"/>
+    internal void FreeUnused() => _slabs.FreeUnused();
 }

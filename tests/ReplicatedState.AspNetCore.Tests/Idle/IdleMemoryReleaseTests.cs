@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.AspNetCore.Hosting;
@@ -85,7 +86,21 @@ public sealed class IdleMemoryReleaseTests : IDisposable
 
         _release.OnIntervalEnded();
 
-        Assert.Equal((collections, releases), (_process.Collections, _process.Releases));
+        Assert.Equal((collections, releases, collections + releases), (_process.Collections, _process.Releases, _process.Emptyings));
+    }
+
+    [Theory]
+    [InlineData(4 << 10)]
+    [InlineData(8 << 20)]
+    public void An_emptied_pool_holds_none_of_its_arrays(int bytes)
+    {
+        var pool = ArrayPool<byte>.Create(maxArrayLength: 8 << 20, maxArraysPerBucket: 4);
+        byte[][] pooled = [pool.Rent(bytes), pool.Rent(bytes), pool.Rent(bytes)];
+        Array.ForEach(pooled, array => pool.Return(array));
+
+        ProcessPools.Empty(pool);
+
+        Assert.DoesNotContain(pool.Rent(bytes), pooled, ReferenceEqualityComparer.Instance);
     }
 
     [Fact]
@@ -132,6 +147,10 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         public int Collections { get; private set; }
 
         public long MeasureLargeBytes() => LargeBytes;
+
+        public int Emptyings { get; private set; }
+
+        public void EmptyPools() => Emptyings++;
 
         public void CollectInBackground() => Collections++;
 
