@@ -83,7 +83,7 @@ internal sealed class NodeParts
         StoredGroups stored = ReadStored(store, files);
         _fetcher = new LogFetcher(Node, store);
         Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
-        _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups);
+        _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups, new TransferLog(Node, View));
         var forGroups = new GroupServices
         {
             Node = Node,

@@ -14,6 +14,9 @@ public sealed partial class ZoneTreeLogStore
     /// <summary>Below the large object heap, which only a full collection frees.</summary>
     private const int MergedBlockBytesMin = 64 * 1024;
 
+    /// <summary>The store is quiet if less than this part of a segment is written between two trims.</summary>
+    private const int QuietDivisor = 64;
+
     private readonly DiskSegmentOptions _merged;
     private int _rowBytesMax;
     private long _countedBytes;
@@ -23,6 +26,8 @@ public sealed partial class ZoneTreeLogStore
     private long _frozenBytes;
     private long _mergingBytes;
     private long _mergedBytes;
+    private long _bytesSinceTrim;
+    private bool _isQuiet;
     private bool _compactedSinceMerge;
     private Thread? _merge;
     private MergeResult _mergeResult;
@@ -60,10 +65,22 @@ public sealed partial class ZoneTreeLogStore
         return worked;
     }
 
-    private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _frozenBytes >= _options.FrozenBytesMax);
+    /// <inheritdoc/>
+    /// <remarks>Frozen segments wait in memory for a compaction. If hardly anything is written, that may be far away.</remarks>
+    public bool TrimMemory()
+    {
+        ThrowIfUnusable();
+        if (Interlocked.Exchange(ref _readBytes, 0) > 0)
+            _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
+        _isQuiet = _bytesSinceTrim < _options.SegmentBytes / QuietDivisor;
+        _bytesSinceTrim = 0;
+        return _merge is not null || IsMergeDue;
+    }
 
-    /// <summary>Only a merge frees a large disk segment. It needs a frozen segment, and at rest none fills up.</summary>
-    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _mergedBytes >= _options.FrozenBytesMax;
+    private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _isQuiet || _frozenBytes >= _options.FrozenBytesMax);
+
+    /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
+    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _mergedBytes >= _options.SegmentBytes;
 
     private HashSet<string> MergedFiles => [.. _tree.Maintenance.DiskSegment.GetFiles().Select(static file => file.FileName)];
 
@@ -76,6 +93,7 @@ public sealed partial class ZoneTreeLogStore
         _tree.Maintenance.MoveMutableSegmentForward();
         Internals<long, byte[]>.WaitForNextMutableSegment((ZoneTree<long, byte[]>)_tree);
         _failure.ThrowIfFailed();
+        _isQuiet = false;
         _frozenBytes += _segmentBytes;
         _segmentBytes = 0;
     }

@@ -88,6 +88,7 @@ public sealed partial class ZoneTreeLogStore
     {
         _segmentBytes += record.Length + RowOverheadBytes;
         _countedBytes += record.Length + RowOverheadBytes;
+        _bytesSinceTrim += record.Length + RowOverheadBytes;
         _countedRows++;
         _rowBytesMax = Math.Max(_rowBytesMax, record.Length);
     }

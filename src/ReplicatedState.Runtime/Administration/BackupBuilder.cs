@@ -38,8 +38,21 @@ internal sealed class BackupBuilder(
         _holdsLog = true;
     }
 
-    /// <summary>Adds the snapshot at an index, or a later one.</summary>
-    public void AddSnapshot(GroupId group, ulong index) => _files.Add(group, _snapshots.OpenFrom(group, index));
+    /// <summary>Adds the snapshot at an index, or a later one, and checks it. If the file is lost, the group writes it again.</summary>
+    public void AddSnapshot(GroupId group, ulong index)
+    {
+        try
+        {
+            _files.Add(group, _snapshots.OpenFrom(group, index));
+            SnapshotFile.Verify(_files[group]);
+        }
+        catch (InvalidSnapshotException lost) when (replicas.Find(group) is { } replica)
+        {
+            RefuseHalted(replica.Status);
+            replica.Mail.OnSnapshotLost(index);
+            throw Refusal(replica.Description.Name, $"{lost.Message} The node writes the snapshot again, so repeat the backup.");
+        }
+    }
 
     /// <summary>Adds a group's snapshot and its log up to an inspection. False if that is too early or too late: inspect again.</summary>
     public bool TryAddLog(GroupStatus inspected)
@@ -88,12 +101,8 @@ internal sealed class BackupBuilder(
             throw new AdministrationRefusedException(
                 AdministrationRefusal.ChangeInProgress, "A group was created or retired during the backup. Try again.");
         RecordedLog[] logs = _logEnds.Count == 0 ? [] : [.. groups.Select(group => Record(group, _logEnds[group.Id], cancellationToken))];
-        foreach ((GroupId group, IStorageFile file) in _files)
-        {
+        foreach (GroupId group in _files.Keys)
             RefuseHalted(replicas.Find(group)?.Status);
-            SnapshotFile.Verify(file);
-        }
-
         (string name, EncryptionKey? key) = (node.Options.Name, protection.Master);
         return new Backup(
             new BackupSummary(

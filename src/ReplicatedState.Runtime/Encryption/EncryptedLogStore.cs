@@ -75,6 +75,8 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 
     public bool Maintain() => Inner.Maintain();
 
+    public bool TrimMemory() => Inner.TrimMemory();
+
     public void Dispose()
     {
         _writing?.Dispose();

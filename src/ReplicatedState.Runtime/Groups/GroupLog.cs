@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Storage;
 
@@ -15,6 +16,9 @@ internal sealed class GroupLog : ILogReader
     /// <summary>Unapplied entries are read again soon, so this many times more of them stay. The byte limit holds for all.</summary>
     private const int UnappliedTimesMax = 8;
 
+    /// <summary>The byte limit for entries that were applied an interval ago. Only a member that was away still needs them.</summary>
+    private const long OldBytesMax = 1024 * 1024;
+
     private readonly GroupId _group;
     private readonly ILogStore _store;
     private readonly int _entriesMax;
@@ -26,6 +30,8 @@ internal sealed class GroupLog : ILogReader
     private long _cachedBytes;
     private ulong _written;
     private ulong _rewriteToken;
+    private ulong _oldThrough;
+    private (ulong Applied, long NextMs) _aging;
 
     public GroupLog(GroupId group, ILogStore store, StoredGroup stored, int entriesMax, long bytesMax, Action<LogFetch> fetch)
     {
@@ -144,6 +150,15 @@ internal sealed class GroupLog : ILogReader
         _fetched.Trim(FirstIndex, isTight);
     }
 
+    /// <summary>Marks old entries for <see cref="Trim"/>, so that a burst of large ones doesn't stay in memory.</summary>
+    public void OnTick(ulong applied, long nowMs)
+    {
+        if (nowMs < _aging.NextMs)
+            return;
+        _oldThrough = _aging.Applied;
+        _aging = (applied, nowMs + MemoryBudget.TrimIntervalMs);
+    }
+
     /// <summary>Releases all entries.</summary>
     public void Close()
     {
@@ -153,7 +168,9 @@ internal sealed class GroupLog : ILogReader
     }
 
     private bool IsOverLimit(ulong applied) =>
-        _cachedBytes > _bytesMax || CachedEntries > (long)_entriesMax * (_cachedFirst > applied ? UnappliedTimesMax : 1);
+        _cachedBytes > _bytesMax
+        || (_cachedBytes > OldBytesMax && _cachedFirst <= _oldThrough)
+        || CachedEntries > (long)_entriesMax * (_cachedFirst > applied ? UnappliedTimesMax : 1);
 
     private void Append(in Entry entry)
     {

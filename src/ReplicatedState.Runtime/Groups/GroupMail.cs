@@ -47,7 +47,7 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     public void OnSnapshotSent(RaftId to, bool arrived) => Post(ShardMail.SnapshotSent(replica, to, arrived));
 
     /// <inheritdoc/>
-    public void OnSnapshotLost(RaftId to, ulong index) => Post(ShardMail.SnapshotLost(replica, to, index));
+    public void OnSnapshotLost(ulong index) => Post(ShardMail.SnapshotLost(replica, index));
 
     /// <inheritdoc/>
     public void OnQuarantineKept(QuarantineRecord record) => Post(ShardMail.QuarantineKept(replica, record));

@@ -107,6 +107,7 @@ internal sealed class GroupReplica
         Parts.Handover.Look(nowMs);
         Parts.CommitWatch.Look(nowMs);
         Parts.Loans.LetIdleWorkerGo(nowMs);
+        Parts.Log.OnTick(Parts.Machine.Applied, nowMs);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
         else if (Parts.CatchingUp.IsQuestionDue(nowMs))
@@ -184,6 +185,8 @@ internal sealed class GroupReplica
         {
             case SnapshotRestore restored:
                 Parts.Installation.OnRestored(restored);
+                if (restored is { IsDamaged: true, Machine: not null })
+                    Parts.Capture.OnReplayed();
                 break;
             case ApplyBatch:
                 Parts.Apply.OnBatchDone();

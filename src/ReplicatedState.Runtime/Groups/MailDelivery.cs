@@ -48,7 +48,7 @@ internal static class MailDelivery
                 parts.Core.ReportSnapshot(new RaftId(mail.Number), mail.Flag);
                 break;
             case ShardMailKind.SnapshotLost:
-                parts.Capture.OnFileLost((RaftId)mail.Subject!, mail.Number);
+                parts.Capture.OnFileLost(mail.Number);
                 break;
             case ShardMailKind.TaskDone:
                 replica.OnTaskDone((MachineTask)mail.Subject!);

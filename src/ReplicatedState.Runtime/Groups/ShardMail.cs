@@ -140,8 +140,8 @@ internal readonly struct ShardMail
     public static ShardMail SnapshotSent(GroupReplica replica, RaftId to, bool arrived) =>
         new() { Kind = ShardMailKind.SnapshotSent, Replica = replica, Number = to.Value, Flag = arrived };
 
-    public static ShardMail SnapshotLost(GroupReplica replica, RaftId to, ulong index) =>
-        new() { Kind = ShardMailKind.SnapshotLost, Replica = replica, Number = index, Subject = to };
+    public static ShardMail SnapshotLost(GroupReplica replica, ulong index) =>
+        new() { Kind = ShardMailKind.SnapshotLost, Replica = replica, Number = index };
 
     public static ShardMail TaskDone(GroupReplica replica, MachineTask task) =>
         new() { Kind = ShardMailKind.TaskDone, Replica = replica, Subject = task };

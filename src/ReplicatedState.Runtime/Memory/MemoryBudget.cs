@@ -8,6 +8,9 @@ namespace ReplicatedState.Runtime.Memory;
 /// <param name="bytesMax">Returns the limit, which can change; 0 for none.</param>
 internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax)
 {
+    /// <summary>Caches and pools free what hasn't been needed for one or two such intervals.</summary>
+    public const int TrimIntervalMs = 10_000;
+
     private long _captured;
 
     /// <summary>Bytes in use.</summary>

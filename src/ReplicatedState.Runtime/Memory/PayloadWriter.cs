@@ -3,8 +3,10 @@ using ReplicatedState.Consensus;
 namespace ReplicatedState.Runtime.Memory;
 
 /// <summary>Writes the payloads of one actor one after another into shared slabs.</summary>
-internal sealed class PayloadWriter(SlabPool pool, int slabBytes)
+/// <remarks>The first slab is small, and each further one twice as large, so that a group with few commands holds little.</remarks>
+internal sealed class PayloadWriter(SlabPool pool, int slabBytesMax)
 {
+    private int _slabBytes = Math.Min(1024, slabBytesMax);
     private PayloadSlab? _slab;
     private int _used;
 
@@ -16,7 +18,8 @@ internal sealed class PayloadWriter(SlabPool pool, int slabBytes)
         if (_slab is null || _slab.Bytes.Length - _used < length)
         {
             Close();
-            _slab = pool.Rent(Math.Max(slabBytes, length));
+            _slab = pool.Rent(Math.Max(_slabBytes, length));
+            _slabBytes = Math.Min(2 * _slabBytes, slabBytesMax);
             _used = 0;
         }
 

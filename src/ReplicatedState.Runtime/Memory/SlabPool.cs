@@ -10,9 +10,13 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
 {
     private const int SmallestShift = 9;
     private const int LargestShift = 20;
+    private const int Sizes = LargestShift - SmallestShift + 1;
     private readonly Lock _gate = new();
-    private readonly Stack<PayloadSlab>[] _bySize = [.. Enumerable.Range(0, LargestShift - SmallestShift + 1)
-        .Select(static _ => new Stack<PayloadSlab>())];
+    private readonly Stack<PayloadSlab>[] _bySize = [.. Enumerable.Range(0, Sizes).Select(static _ => new Stack<PayloadSlab>())];
+
+    /// <summary>By size: the fewest slabs that the pool has held since the last <see cref="Trim"/>.</summary>
+    private readonly int[] _fewest = new int[Sizes];
+
     private long _keptBytes;
     private long _rented;
     private long _rentedBytes;
@@ -22,6 +26,9 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
 
     /// <summary>The size of the slabs that are referenced.</summary>
     public long RentedBytes => Interlocked.Read(ref _rentedBytes);
+
+    /// <summary>The size of the slabs that wait for reuse.</summary>
+    public long KeptBytes => Interlocked.Read(ref _keptBytes);
 
     /// <summary>Returns a slab of at least a number of bytes. The caller owns its only reference.</summary>
     public PayloadSlab Rent(int bytesMin)
@@ -34,8 +41,10 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
         PayloadSlab? slab;
         lock (_gate)
         {
-            if (_bySize[shift - SmallestShift].TryPop(out slab))
+            int size = shift - SmallestShift;
+            if (_bySize[size].TryPop(out slab))
                 _keptBytes -= slab.Bytes.Length;
+            _fewest[size] = Math.Min(_fewest[size], _bySize[size].Count);
         }
 
         if (slab is null)
@@ -69,7 +78,22 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
         {
             foreach (Stack<PayloadSlab> slabs in _bySize)
                 slabs.Clear();
+            Array.Clear(_fewest);
             _keptBytes = 0;
+        }
+    }
+
+    /// <summary>Leaves as many slabs to the garbage collector as weren't needed since the last call.</summary>
+    public void Trim()
+    {
+        lock (_gate)
+        {
+            for (int size = 0; size < Sizes; size++)
+            {
+                for (int i = 0; i < _fewest[size]; i++)
+                    _keptBytes -= _bySize[size].Pop().Bytes.Length;
+                _fewest[size] = _bySize[size].Count;
+            }
         }
     }
 

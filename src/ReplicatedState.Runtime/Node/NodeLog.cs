@@ -30,8 +30,12 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(5, LogLevel.Information, "Group {Group} ({GroupName}): state captured at {Index}, {Bytes} bytes, in {Us} µs")]
     public partial void SnapshotCaptured(GroupId group, string groupName, ulong index, long bytes, long us);
 
-    [LoggerMessage(6, LogLevel.Information, "Group {Group} ({GroupName}): snapshot at {Index} from {From} installed")]
-    public partial void SnapshotInstalled(GroupId group, string groupName, ulong index, RaftId from);
+    [LoggerMessage(6, LogLevel.Information, "Group {Group} ({GroupName}): snapshot at {Index} from {From} ({FromName}) installed")]
+    public partial void SnapshotInstalled(GroupId group, string groupName, ulong index, RaftId from, string fromName);
+
+    [LoggerMessage(
+        36, LogLevel.Warning, "Group {Group} ({GroupName}): the snapshot at {Index} is damaged or missing, so it is written again")]
+    public partial void SnapshotLost(GroupId group, string groupName, ulong index);
 
     [LoggerMessage(7, LogLevel.Debug, "Group {Group} ({GroupName}): log compacted up to {Base}, snapshot at {Index}")]
     public partial void LogCompacted(GroupId group, string groupName, ulong @base, ulong index);
@@ -69,11 +73,12 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(13, LogLevel.Information, "The disk has space again: {FreeBytes} bytes are free")]
     public partial void SpaceBack(long freeBytes);
 
-    [LoggerMessage(14, LogLevel.Warning, "Snapshot transfer of group {Group} with {Node}: {Sentence}")]
-    public partial void TransferTrouble(GroupId group, RaftId node, string sentence);
+    [LoggerMessage(14, LogLevel.Warning, "Snapshot transfer of group {Group} with {Node} ({NodeName}): {Sentence}")]
+    public partial void TransferTrouble(GroupId group, RaftId node, string nodeName, string sentence);
 
-    [LoggerMessage(32, LogLevel.Information, "Snapshot transfer of group {Group} to {Node}: it has {Bytes} of {SizeBytes} bytes")]
-    public partial void TransferProgress(GroupId group, RaftId node, long bytes, long sizeBytes);
+    [LoggerMessage(
+        32, LogLevel.Information, "Snapshot transfer of group {Group} to {Node} ({NodeName}): it has {Bytes} of {SizeBytes} bytes")]
+    public partial void TransferProgress(GroupId group, RaftId node, string nodeName, long bytes, long sizeBytes);
 
     [LoggerMessage(16, LogLevel.Information, "Node {Name} has stopped")]
     public partial void Stopped(string name);

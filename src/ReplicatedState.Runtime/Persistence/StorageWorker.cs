@@ -41,6 +41,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private long? _maintainAtMs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
+    private bool _isTrimDue;
 
     public StorageWorker(NodeContext node, ILogStore store, PeerSender sender, AdmissionLimit admission, NodeMetrics metrics)
     {
@@ -95,6 +96,13 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         Wake();
     }
 
+    /// <summary>Lets the store free memory. Any thread.</summary>
+    public void TrimSoon()
+    {
+        Volatile.Write(ref _isTrimDue, true);
+        Wake();
+    }
+
     /// <summary>Wakes the actor for the posted requests.</summary>
     public void Wake() => _wake?.Wake();
 
@@ -106,12 +114,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         try
         {
             ReadOnlySpan<StorageMail> waiting = _mailbox.Drain();
-            if (Volatile.Read(ref _isMaintenanceDue))
-            {
-                Volatile.Write(ref _isMaintenanceDue, false);
-                _maintaining = true;
-            }
-
+            _maintaining |= TakeFlag(ref _isMaintenanceDue);
+            _maintaining |= TakeFlag(ref _isTrimDue) && _store.TrimMemory();
             if (waiting.IsEmpty)
                 return MaintainWhileIdle();
             if (_node.Clock.MonotonicMs >= _maintainAtMs)
@@ -132,6 +136,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
             return false;
         }
     }
+
+    private static bool TakeFlag(ref bool flag) => Volatile.Read(ref flag) && Interlocked.Exchange(ref flag, false);
 
     private bool MaintainWhileIdle()
     {

@@ -35,8 +35,8 @@ internal interface ISnapshotClient
     /// <summary>The transfer of a snapshot to another node has ended.</summary>
     void OnSnapshotSent(RaftId to, bool arrived);
 
-    /// <summary>Another node needs the snapshot at this index, and its file is damaged or missing.</summary>
-    void OnSnapshotLost(RaftId to, ulong index);
+    /// <summary>The snapshot at this index is needed, and its file is damaged or missing.</summary>
+    void OnSnapshotLost(ulong index);
 
     /// <summary>A quarantine record is durable.</summary>
     void OnQuarantineKept(QuarantineRecord record);

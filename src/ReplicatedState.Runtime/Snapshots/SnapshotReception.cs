@@ -17,7 +17,8 @@ namespace ReplicatedState.Runtime.Snapshots;
 /// is told where to continue. Only the leader of the newest term is accepted. A chunk counts only in the transfer that was answered last,
 /// at the offset where the file ends. So chunks that are late, duplicated or out of order do no harm, whatever their offset.
 /// </remarks>
-internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, PeerSender sender, DiskSpace space, ISnapshotClients clients)
+internal sealed class SnapshotReception(
+    NodeContext node, SnapshotStore files, PeerSender sender, DiskSpace space, ISnapshotClients clients, TransferLog log)
 {
     private readonly List<Incoming> _incoming = [];
     private readonly Dictionary<GroupId, (RaftId From, ulong Transfer)> _delivered = [];
@@ -36,7 +37,7 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
         catch (InvalidSnapshotException damaged)
         {
-            node.Log.TransferTrouble(message.Group, from, damaged.Message);
+            log.Trouble(message.Group, from, damaged.Message);
             Forget(message.Group);
             Answer(from, message, SnapshotMessageKind.Refused, 0, damaged.Message);
         }
@@ -149,7 +150,7 @@ internal sealed class SnapshotReception(NodeContext node, SnapshotStore files, P
         }
         catch (InvalidSnapshotException damaged)
         {
-            node.Log.TransferTrouble(offer.Group, node.Identity.RaftId, $"{damaged.Message} It is received anew.");
+            log.Trouble(offer.Group, node.Identity.RaftId, $"{damaged.Message} It is received anew.");
             return null;
         }
     }

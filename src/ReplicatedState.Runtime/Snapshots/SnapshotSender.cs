@@ -12,7 +12,7 @@ namespace ReplicatedState.Runtime.Snapshots;
 /// A follower gets one snapshot at a time, however many groups it has. A node sends a few at once, and no faster than configured, because
 /// the service that runs beside the transfers comes first. Chunks travel on a lane of their own, so heartbeats never wait for them.
 /// </remarks>
-internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, PeerRegistry peers, PeerSender sender)
+internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, PeerRegistry peers, PeerSender sender, TransferLog log)
 {
     /// <summary>How often the transfers are checked while no message arrives.</summary>
     public const int PumpIntervalMs = 50;
@@ -21,7 +21,6 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     public const int GiveUpAfterMs = 30_000;
 
     private const int WindowChunks = 8;
-    private const int LogEveryMs = 10_000;
     private const int PauseAfterRefusalMs = 5000;
     private readonly int _chunkBytes = Math.Min(node.Options.Transport.SnapshotChunkBytes, node.Options.Transport.MaxMessageSize / 2);
     private readonly TransferRate _rate = new(node.Options.Transport.SnapshotBytesPerSecond);
@@ -132,7 +131,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         {
             // Only the shard knows whether a newer snapshot has replaced this one. The core will ask again in any case.
             if (leads)
-                request.Client.OnSnapshotLost(request.To, request.Position.Index);
+                request.Client.OnSnapshotLost(request.Position.Index);
             request.Client.OnSnapshotSent(request.To, arrived: false);
             return;
         }
@@ -158,7 +157,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         }
         catch (InvalidSnapshotException damaged)
         {
-            node.Log.TransferTrouble(request.Client.Id, request.To, damaged.Message);
+            log.Trouble(request.Client.Id, request.To, damaged.Message);
             _refusals[(request.Client.Id, request.To)] = (damaged.Message, nowMs);
             return null;
         }
@@ -177,11 +176,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             transfer.ProgressAtMs = nowMs;
         if (nowMs - transfer.ProgressAtMs >= GiveUpAfterMs)
         {
-            node.Log.TransferTrouble(
-                transfer.Client.Id,
-                transfer.To,
-                $"no progress for {GiveUpAfterMs / 1000} s at {transfer.Acknowledged} of {transfer.Snapshot.SizeBytes} bytes; "
-                + "it is tried again later");
+            log.GivenUp(transfer, GiveUpAfterMs);
             End(transfer, arrived: false);
         }
         else if (nowMs >= transfer.ReofferAtMs)
@@ -216,23 +211,15 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             transfer.ProgressAtMs = nowMs;
             transfer.Acknowledged = bytes;
             transfer.Sent = Math.Max(transfer.Sent, bytes);
-            LogProgress(transfer, nowMs);
+            log.Progress(transfer, nowMs);
         }
-    }
-
-    private void LogProgress(OutgoingTransfer transfer, long nowMs)
-    {
-        if (nowMs - transfer.LoggedAtMs < LogEveryMs)
-            return;
-        transfer.LoggedAtMs = nowMs;
-        node.Log.TransferProgress(transfer.Client.Id, transfer.To, transfer.Acknowledged, transfer.Snapshot.SizeBytes);
     }
 
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)
     {
         (GroupId, RaftId) key = (transfer.Client.Id, transfer.To);
         if (!_refusals.TryGetValue(key, out (string Reason, long) last) || last.Reason != reason)
-            node.Log.TransferTrouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
+            log.Trouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
         _refusals[key] = (reason, nowMs);
         End(transfer, arrived: false);
     }

@@ -37,14 +37,15 @@ internal sealed class SnapshotWorker : IActor
         PeerRegistry peers,
         PeerSender sender,
         DiskSpace space,
-        ISnapshotClients clients)
+        ISnapshotClients clients,
+        TransferLog log)
     {
         _node = node;
         _files = files;
         _distrust = distrust;
         _space = space;
-        _sender = new SnapshotSender(node, files, peers, sender);
-        _reception = new SnapshotReception(node, files, sender, space, clients);
+        _sender = new SnapshotSender(node, files, peers, sender, log);
+        _reception = new SnapshotReception(node, files, sender, space, clients, log);
     }
 
     /// <inheritdoc/>
@@ -181,9 +182,25 @@ internal sealed class SnapshotWorker : IActor
                 return;
             }
 
+            if (TrySave(header, buffer) is { } saved)
+                client.OnSnapshotSaved(saved);
+            else
+                client.OnSnapshotUnfitting(header.Meta.Index);
+        }
+    }
+
+    /// <summary>Null if a quota refuses the file. Only a node that knows of the quota takes no writes meanwhile.</summary>
+    private StoredSnapshot? TrySave(SnapshotHeader header, SnapshotBuffer buffer)
+    {
+        try
+        {
             using SnapshotWriter writer = _files.Create(header);
             buffer.CopyTo(writer);
-            client.OnSnapshotSaved(writer.Complete());
+            return writer.Complete();
+        }
+        catch (StorageFailedException refusal) when (refusal.IsOutOfSpace && _space.IsOverQuota)
+        {
+            return null;
         }
     }
 

@@ -10,6 +10,9 @@ internal sealed class DiskSpace
     /// <summary>True while the disk is so full that the node accepts nothing new.</summary>
     public bool IsLow => Refusal is not null;
 
+    /// <summary>True once the device has refused a write although it shows free space. Only a restart ends that.</summary>
+    public bool IsOverQuota { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Why the node accepts nothing new, for callers, leaders and operators; null while there is space.</summary>
     public string? Refusal
     {

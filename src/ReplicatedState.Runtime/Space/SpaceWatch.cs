@@ -21,12 +21,11 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
 {
     private readonly SpaceReserve _reserve = new(directory.Disk, entropy, directory.ReservePath);
     private long _nextCheckMs;
-    private bool _isRefused;
 
     /// <summary>Stops writes because the device refused one for lack of space, whatever free space it reports.</summary>
     public void OnRefused(string refusal)
     {
-        _isRefused = true;
+        space.IsOverQuota = true;
         _reserve.GiveUp();
         space.Refusal = $"Node {node.Options.Name} takes no writes, because the device of {directory.Path} has no room, "
             + $"although it shows some: {refusal} Make room and restart the node; until then it votes and answers queries.";
@@ -55,7 +54,7 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         }
 
         long free = directory.Disk.FreeBytes(directory.Path);
-        if (_isRefused)
+        if (space.IsOverQuota)
         {
             (space.FreeBytes, space.LowBytes) = (0, marks.LowBytes);
             return;

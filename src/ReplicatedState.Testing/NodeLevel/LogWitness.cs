@@ -99,6 +99,8 @@ internal sealed class LogWitness
 
         public bool Maintain() => store.Maintain();
 
+        public bool TrimMemory() => store.TrimMemory();
+
         public void Dispose() => store.Dispose();
     }
 }

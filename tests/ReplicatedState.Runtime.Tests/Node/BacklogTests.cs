@@ -25,7 +25,7 @@ public sealed class BacklogTests
     [Fact]
     public void A_writer_that_got_no_memory_releases_its_slab_only_once()
     {
-        var writer = new PayloadWriter(new SlabPool(keptBytesMax: 0), slabBytes: 512);
+        var writer = new PayloadWriter(new SlabPool(keptBytesMax: 0), slabBytesMax: 512);
         writer.Reserve(1, out _).Release();
 
         Assert.Throws<OutOfMemoryException>(() => writer.Reserve(int.MaxValue, out _));

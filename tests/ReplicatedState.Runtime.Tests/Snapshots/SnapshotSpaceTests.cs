@@ -33,6 +33,45 @@ public sealed class SnapshotSpaceTests
     }
 
     [Fact]
+    public void A_scheduled_snapshot_that_would_not_fit_is_reported_once_and_taken_when_there_is_room()
+    {
+        TestCluster cluster = Formed(1, logBytes: StateBytes * 3 / 2);
+        TestNode node = cluster.Leader;
+        Write(cluster, TestCluster.Machine);
+        ulong last = OrderSnapshot(cluster, node).Index;
+        SetFree(cluster, node, StateBytes);
+
+        for (int i = 0; i < 3; i++)
+            Write(cluster, TestCluster.Machine);
+
+        Assert.Equal((last, true), (node.Group()!.SnapshotIndex, node.Group()!.SnapshotTrouble?.IsLackOfSpace));
+        Assert.Equal(1, node.Log.Count("has too little space for a snapshot"));
+        SetFree(cluster, node, Plenty);
+        Assert.True(node.Group() is { SnapshotTrouble: null } group && group.SnapshotIndex > last);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(StateBytes / 2)]
+    public void An_ordered_snapshot_that_a_quota_refuses_leaves_no_file_and_does_not_stop_the_node(long room)
+    {
+        TestCluster cluster = Formed(1);
+        TestNode node = cluster.Leader;
+        Write(cluster, TestCluster.Machine);
+        node.Kill();
+        node.Options = node.Options with { Storage = node.Options.Storage with { LowSpaceBytes = Plenty, ReserveBytes = Plenty } };
+        node.Disk.CapacityBytes = node.Disk.UsedBytes + StateBytes;
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled && node.Running!.Status.IsSpaceLow);
+        node.Disk.CapacityBytes = node.Disk.UsedBytes + room;
+
+        Assert.Contains("has too little space for a snapshot", OrderSnapshot(cluster, node).Message, StringComparison.Ordinal);
+
+        Assert.Equal(NodeState.Running, node.Running!.Status.State);
+        Assert.Empty(node.Disk.ListFiles($"/data/snap/{node.Group()!.Group}"));
+    }
+
+    [Fact]
     public void The_log_before_a_snapshot_that_did_not_fit_counts_for_the_next_one()
     {
         TestCluster cluster = Formed(1, logBytes: StateBytes * 3 / 2);

@@ -52,6 +52,37 @@ public sealed class ZoneTreeMergeTests : IDisposable
     }
 
     [Fact]
+    public void Frozen_segments_leave_the_memory_once_writes_have_paused_between_two_trims()
+    {
+        bool hasMerged = false;
+        using ZoneTreeLogStore store = Open(new() { MergeOnOwnThread = false }, onMerge: () => hasMerged = true);
+        Write(store, 10);
+        Assert.False(store.TrimMemory());
+
+        Assert.True(store.TrimMemory());
+        store.Maintain();
+
+        Assert.Equal((true, false, 10), (hasMerged, store.TrimMemory(), store.Read(Group, 1, new Entry[40], long.MaxValue)));
+    }
+
+    [Fact]
+    public void Compaction_frees_the_disk_of_segments_that_were_merged_in_a_pause()
+    {
+        using ZoneTreeLogStore store = Open(new() { MergeOnOwnThread = false }, onMerge: static () => { });
+        Write(store, 100);
+        store.TrimMemory();
+        store.TrimMemory();
+        store.Maintain();
+        long merged = MergedBytes();
+
+        store.SetSnapshot(Group, Snapshot(100, 1));
+        store.Compact(Group, new LogPosition(100, 1));
+        store.Maintain();
+
+        Assert.InRange(MergedBytes(), 0, (merged / 2) - 1);
+    }
+
+    [Fact]
     public void Compaction_causes_a_merge_although_no_sync_follows_it()
     {
         bool hasMerged = false;

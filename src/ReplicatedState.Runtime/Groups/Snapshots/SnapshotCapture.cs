@@ -78,8 +78,12 @@ internal sealed class SnapshotCapture(
         if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
         _failures.ClearIfFitting(nowMs);
-        if (schedule.IsDue(nowMs))
+        if (_lostIndex != log.Snapshot.Index && !schedule.IsDue(nowMs))
+            return;
+        if (schedule.HasRoomFor(backlog.SnapshotBytes))
             TryRequest();
+        else if (!_isUnderWay && !_isWanted)
+            _failures.OnSkipped(log.Snapshot.Index, backlog.SnapshotBytes, nowMs);
     }
 
     /// <summary>
@@ -232,17 +236,24 @@ internal sealed class SnapshotCapture(
     }
 
     /// <summary>
-    /// A member needs the snapshot at an index, and its file is damaged or missing. The state is written again, under the same name if
-    /// nothing was applied since: the member may be needed to commit anything.
+    /// The file of the snapshot at an index is damaged or missing. The state is written again, under the same name if nothing was applied
+    /// since: a member that waits for it may be needed to commit anything.
     /// </summary>
-    public void OnFileLost(RaftId member, ulong index)
+    public void OnFileLost(ulong index)
     {
         if (index != log.Snapshot.Index)
             return; // a newer one has replaced it
         if (_lostIndex != index)
-            node.Log.TransferTrouble(group.Id, member, "the file of this node's snapshot is damaged or missing, so it is written again");
+            node.Log.SnapshotLost(group.Id, group.Name, index);
         _lostIndex = index;
         Hasten(index);
+    }
+
+    /// <summary>The file was lost at the start, and the whole log is applied instead.</summary>
+    public void OnReplayed()
+    {
+        confirmation.OnReplayed();
+        OnFileLost(log.Snapshot.Index);
     }
 
     /// <summary>Takes a snapshot that a member waits for, or limits its wait for a confirmation.</summary>

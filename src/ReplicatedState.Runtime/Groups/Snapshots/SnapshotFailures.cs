@@ -35,11 +35,14 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     public void OnUnfitting(ulong index, long bytes, long nowMs)
     {
         Postpone(nowMs);
-        _unfittingBytes = bytes;
-        _spaceKnownAtMs = nowMs + (2L * node.Options.Storage.SpaceCheckIntervalMs); // the watched figure may be from before
-        Report(index, string.Create(
-            CultureInfo.InvariantCulture,
-            $"has too little space for a snapshot of {bytes} bytes: make room for twice that. The machine goes on, and the log grows."));
+        ReportLackOfSpace(index, bytes, nowMs);
+    }
+
+    /// <summary>A snapshot is due, and one as large as the last wouldn't fit. Low space has a warning of its own.</summary>
+    public void OnSkipped(ulong lastIndex, long bytes, long nowMs)
+    {
+        if (Trouble is null && !schedule.IsSpaceLow)
+            ReportLackOfSpace(lastIndex, bytes, nowMs);
     }
 
     /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
@@ -64,6 +67,15 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
         long pause = Math.Min(RetryAfterMsMax, RetryAfterMsMin << Math.Min(_count++, 10));
         RetryAtMs = nowMs + pause;
         return pause;
+    }
+
+    private void ReportLackOfSpace(ulong index, long bytes, long nowMs)
+    {
+        _unfittingBytes = bytes;
+        _spaceKnownAtMs = nowMs + (2L * node.Options.Storage.SpaceCheckIntervalMs); // the watched figure may be from before
+        Report(index, string.Create(
+            CultureInfo.InvariantCulture,
+            $"has too little space for a snapshot of {bytes} bytes: make room for twice that. The machine goes on, and the log grows."));
     }
 
     private void Report(ulong index, string predicate)

@@ -115,7 +115,7 @@ internal sealed class SnapshotInstallation(
         {
             Installed++;
             node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotInstalled, group.Name, meta.Index));
-            node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From);
+            node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From, view.NameOf(install.From));
             trust.OnStateReplaced(meta.Index);
         }
 

@@ -20,15 +20,17 @@ internal sealed class SnapshotSchedule(
     /// </summary>
     private bool WouldMakeRoom => space.IsLow && backlog.Bytes > backlog.SnapshotBytes;
 
-    /// <summary>Whether the next snapshot should be taken.</summary>
+    /// <summary>Whether the next snapshot should be taken, if there is room for it.</summary>
     public bool IsDue(long nowMs) =>
         node.Options.Advanced.AutoSnapshot
         && machine.Applied > log.Snapshot.Index
-        && HasRoomFor(backlog.SnapshotBytes)
         && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs), nowMs) || WouldMakeRoom);
 
-    /// <summary>Whether the disk has space for the next snapshot, if the last one had this size. Without it, none is due.</summary>
+    /// <summary>Whether the disk has space for the next snapshot, if the last one had this size.</summary>
     public bool HasRoomFor(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 2;
+
+    /// <inheritdoc cref="DiskSpace.IsLow"/>
+    public bool IsSpaceLow => space.IsLow;
 
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
     public bool IsOverdue(ulong savedIndex, long nowMs) =>

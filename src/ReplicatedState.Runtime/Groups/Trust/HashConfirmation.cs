@@ -52,6 +52,9 @@ internal sealed class HashConfirmation(
     /// <summary>The leader's snapshot has replaced the state.</summary>
     public void OnStateReplaced(ulong index) => (_confirmed, Awaited) = (index, 0);
 
+    /// <summary>The state is computed from the whole log again, so what was confirmed of the lost one doesn't count.</summary>
+    public void OnReplayed() => _confirmed = 0;
+
     /// <summary>On the leader: confirms its own index, and answers the followers whose index is confirmed, as long as they ask.</summary>
     public void Look(long nowMs)
     {

@@ -62,4 +62,10 @@ public interface ILogStore : IDisposable
     /// Does maintenance between bursts of work: merging, rotation, spare files. Limited in time; false if there was nothing to do.
     /// </summary>
     bool Maintain();
+
+    /// <summary>
+    /// Called about every ten seconds, so that a store can free the memory that a burst has left. Returns true if <see cref="Maintain"/>
+    /// has to follow. A store that keeps little in memory needn't implement it.
+    /// </summary>
+    bool TrimMemory() => false;
 }

@@ -93,14 +93,15 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// <summary>
     /// Opens the snapshot at an index as it is, or the one that has replaced it meanwhile. The file stays readable until it is disposed.
     /// </summary>
-    /// <exception cref="StorageFailedException">There is no such file, or it can't be opened.</exception>
+    /// <exception cref="InvalidSnapshotException">There is no such file.</exception>
+    /// <exception cref="StorageFailedException">It can't be opened.</exception>
     internal IStorageFile OpenFrom(GroupId group, ulong index)
     {
         while (true)
         {
             string path = Files(group).Where(file => file.Position.Index >= index)
                 .OrderBy(file => file.Position.Index).FirstOrDefault().Path
-                ?? throw new StorageFailedException($"The snapshot of group {group} at {index} is missing from {DirectoryOf(group)}.");
+                ?? throw new InvalidSnapshotException($"The snapshot of group {group} at {index} is missing from {DirectoryOf(group)}.");
             try
             {
                 return disk.Open(path, FileOpenMode.Existing);

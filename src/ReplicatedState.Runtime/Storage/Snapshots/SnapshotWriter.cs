@@ -33,8 +33,16 @@ public sealed class SnapshotWriter : IBufferWriter<byte>, IDisposable
         _path = path;
         _aside = path + SnapshotStore.UnfinishedSuffix;
         _file = disk.Open(_aside, FileOpenMode.ExistingOrNew);
-        _file.SetLength(0);
-        Append(SnapshotFileFormat.EncodeHeader(header));
+        try
+        {
+            _file.SetLength(0);
+            Append(SnapshotFileFormat.EncodeHeader(header));
+        }
+        catch
+        {
+            Dispose();
+            throw;
+        }
     }
 
     /// <summary>The number of content bytes so far.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Runtime.Tests.Node.Harness;
@@ -12,10 +13,13 @@ internal sealed class CountingTransport(ITransport inner) : ITransport
     /// <summary>What the simulated network has allocated for the frames, within the node's turns.</summary>
     public long Allocated { get; private set; }
 
+    /// <summary>What the node has allocated to check, decode and pass on the frames that it received.</summary>
+    public long AllocatedToReceive { get; private set; }
+
     /// <summary>Lets a test report what only a real transport notices.</summary>
     public List<IPeerDialler> Diallers { get; } = [];
 
-    public void Start(ITransportReceiver receiver) => inner.Start(receiver);
+    public void Start(ITransportReceiver receiver) => inner.Start(new Receiver(this, receiver));
 
     public IPeerLink Connect(string address, IPeerDialler dialler)
     {
@@ -24,6 +28,31 @@ internal sealed class CountingTransport(ITransport inner) : ITransport
     }
 
     public void Dispose() => inner.Dispose();
+
+    private sealed class Receiver(CountingTransport counts, ITransportReceiver inner) : ITransportReceiver
+    {
+        public bool OnHello(Lane lane, ReadOnlySequence<byte> hello, IBufferWriter<byte> welcome, out IFrameSink? sink) =>
+            OnHello(lane, hello, proof: null, welcome, out sink);
+
+        public bool OnHello(Lane lane, ReadOnlySequence<byte> hello, PeerProof? proof, IBufferWriter<byte> welcome, out IFrameSink? sink)
+        {
+            bool isAccepted = inner.OnHello(lane, hello, proof, welcome, out sink);
+            sink = sink is null ? null : new Sink(counts, sink);
+            return isAccepted;
+        }
+    }
+
+    private sealed class Sink(CountingTransport counts, IFrameSink inner) : IFrameSink
+    {
+        public void OnFrame(ReadOnlySequence<byte> frame)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            inner.OnFrame(frame);
+            counts.AllocatedToReceive += GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        public void OnClosed() => inner.OnClosed();
+    }
 
     private sealed class Link(CountingTransport counts, IPeerLink inner) : IPeerLink
     {

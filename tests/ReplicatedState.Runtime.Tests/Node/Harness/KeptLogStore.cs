@@ -27,6 +27,11 @@ internal sealed class KeptLogStore : ILogStore
 
     public long Maintenances { get; private set; }
 
+    /// <summary>What the store has allocated to keep what was written.</summary>
+    public long Allocated { get; private set; }
+
+    public long Trims { get; private set; }
+
     /// <summary>Called before each write.</summary>
     public Action? Writing { get; set; }
 
@@ -54,10 +59,12 @@ internal sealed class KeptLogStore : ILogStore
     public void Write(GroupId group, Persist operation)
     {
         Writing?.Invoke();
+        long before = GC.GetAllocatedBytesForCurrentThread();
         if (group != Torn)
             _inner.Write(group, operation);
         else
             _torn ??= operation.HardState is { } hardState ? hardState with { Commit = 0 } : null;
+        Allocated += GC.GetAllocatedBytesForCurrentThread() - before;
     }
 
     public void Flush() => Flushes++;
@@ -87,6 +94,12 @@ internal sealed class KeptLogStore : ILogStore
     public bool Maintain()
     {
         Maintenances++;
+        return false;
+    }
+
+    public bool TrimMemory()
+    {
+        Trims++;
         return false;
     }
 

@@ -1,0 +1,75 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>What a node keeps of the memory that a burst has needed.</summary>
+public sealed class BurstMemoryTests
+{
+    private const int Mebibyte = 1024 * 1024;
+
+    [Fact]
+    public void Large_entries_leave_the_cache_after_a_while_and_still_reach_a_member_that_was_away()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode away = cluster.Nodes.First(node => node != leader);
+        away.Kill();
+        for (int i = 0; i < 12; i++)
+        {
+            TestCall call = leader.Command(Tally.Add(new string('a', 500_000), 1));
+            cluster.RunUntil(() => call.IsComplete);
+        }
+
+        Assert.True(leader.Running!.Status.MemoryBytes > 5 * Mebibyte);
+        long trims = leader.Store.Trims;
+
+        cluster.RunFor((2 * MemoryBudget.TrimIntervalMs) + 500);
+
+        Assert.InRange(leader.Running.Status.MemoryBytes, 0, 2 * Mebibyte);
+        Assert.Equal(trims + 2, leader.Store.Trims);
+        away.Start();
+        cluster.RunUntil(() => away.Group()?.Applied == leader.Group()!.Applied);
+    }
+
+    [Fact]
+    public void A_pool_keeps_only_the_slabs_that_were_needed_between_two_trims()
+    {
+        var pool = new SlabPool(Mebibyte);
+        Use(pool, slabs: 5);
+        pool.Trim();
+        Assert.Equal(5 * 1024, pool.KeptBytes);
+
+        Use(pool, slabs: 2);
+        pool.Trim();
+        Assert.Equal(2 * 1024, pool.KeptBytes);
+
+        pool.FreeUnused();
+        pool.Trim();
+        Assert.Equal(0, pool.KeptBytes);
+    }
+
+    [Fact]
+    public void A_writers_slabs_begin_small_and_grow_to_their_limit()
+    {
+        var pool = new SlabPool(keptBytesMax: 0);
+        var writer = new PayloadWriter(pool, slabBytesMax: 4096);
+        var held = new List<long>();
+
+        for (int i = 0; i < 8; i++)
+        {
+            writer.Reserve(1024, out _).Release();
+            held.Add(pool.RentedBytes);
+        }
+
+        Assert.Equal([1024, 2048, 2048, 4096, 4096, 4096, 4096, 4096], held);
+    }
+
+    private static void Use(SlabPool pool, int slabs)
+    {
+        PayloadSlab[] rented = [.. Enumerable.Range(0, slabs).Select(_ => pool.Rent(1024))];
+        Array.ForEach(rented, static slab => slab.Release());
+    }
+}

@@ -1,0 +1,69 @@
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
+
+namespace ReplicatedState.Runtime.Tests.Snapshots;
+
+/// <summary>A node that has its state writes a damaged or missing snapshot again, so that its backups work.</summary>
+public sealed class LostSnapshotTests
+{
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 3)]
+    [InlineData(true, 0)]
+    [InlineData(true, 3)]
+    public void A_node_that_has_replayed_its_whole_log_writes_the_snapshot_again(bool isDeleted, int laterCommands)
+    {
+        TestCluster cluster = WithSnapshots();
+        TestNode node = cluster.Nodes[0];
+        for (int i = 0; i < laterCommands; i++)
+            cluster.Run(Tally.Add("a", 1));
+        node.Kill();
+        Spoil(node, group: 1, isDeleted);
+
+        node.Start();
+        cluster.RunFor(2000);
+
+        Assert.Equal(1, node.Log.Count("so the whole log is applied instead"));
+        Assert.Equal(cluster.Leader.Group()!.Applied, cluster.Save().Summary.Groups.Single().LastIndex);
+    }
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    [InlineData(true, 1)]
+    public void A_backup_that_finds_a_snapshot_lost_succeeds_when_it_is_repeated(bool isDeleted, int group)
+    {
+        TestCluster cluster = WithSnapshots();
+        TestNode node = cluster.Nodes[0];
+        Spoil(node, group, isDeleted);
+
+        AdministrationRefusedException refusal = Assert.Throws<AdministrationRefusedException>(cluster.Save);
+        cluster.RunFor(500);
+
+        Assert.EndsWith("so repeat the backup.", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(cluster.Leader.Group()!.Applied, cluster.Save().Summary.Groups.Single().LastIndex);
+        Assert.Equal((1, NodeState.Running), (node.Log.Count("so it is written again"), node.Running!.Status.State));
+    }
+
+    private static TestCluster WithSnapshots()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.Run(Tally.Add("a", 1));
+        cluster.RunFor(2000);
+        cluster.Snapshot(cluster.Nodes[0]);
+        cluster.Snapshot(cluster.Nodes[0], "system");
+        return cluster;
+    }
+
+    private static void Spoil(TestNode node, int group, bool isDeleted)
+    {
+        string path = $"/data/snap/{group}/{node.Disk.ListFiles($"/data/snap/{group}").Single()}";
+        if (isDeleted)
+            node.Disk.Delete(path);
+        else
+            node.Disk.FlipBit(path, 200, 3);
+    }
+}
