@@ -74,6 +74,12 @@ public sealed record CoreConfig
     /// <summary>The maximum number of unacknowledged Appends with entries per follower; 1 turns pipelining off.</summary>
     public int InflightMessagesMax { get; init; } = 32;
 
+    /// <summary>
+    /// Takes the place of <see cref="InflightMessagesMax"/>, if it is higher, while the unacknowledged entries have less than 1 MiB. A long
+    /// round trip needs many messages, but they shouldn't queue much more on a slow link.
+    /// </summary>
+    public int InflightSmallMessagesMax { get; init; }
+
     /// <summary>The maximum number of bytes in unacknowledged entries per follower; 0 for no limit.</summary>
     public long InflightBytesMax { get; init; } = 8 * 1024 * 1024;
 
@@ -88,8 +94,14 @@ public sealed record CoreConfig
     /// </summary>
     public long UnappliedBytesMax { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>The maximum number of entries that a learner may lack when it becomes a voter.</summary>
+    /// <summary>The number of entries that a learner may lack when it becomes a voter. See also <see cref="KeepUpTicks"/>.</summary>
     public int CaughtUpEntriesMax { get; init; } = 1024;
+
+    /// <summary>
+    /// A member that stores entries within this many ticks may become a voter, or get leadership for its priority, however many it lacks
+    /// (dissertation 4.2.1). Under load, a distant member always lacks those of one round trip. 0: only numbers of entries count.
+    /// </summary>
+    public int KeepUpTicks { get; init; }
 
     /// <summary>The maximum number of reads that wait for confirmation. Further reads fail at once.</summary>
     public int PendingReadsMax { get; init; } = 65536;
@@ -122,6 +134,7 @@ public sealed record CoreConfig
         Require(AppendEntriesMax >= 1, "AppendEntriesMax must be at least 1");
         Require(InflightMessagesMax >= 1, "InflightMessagesMax must be at least 1");
         Require(CaughtUpEntriesMax >= 0, "CaughtUpEntriesMax must not be negative");
+        Require(KeepUpTicks >= 0, "KeepUpTicks must not be negative");
         Require(PendingReadsMax >= 1, "PendingReadsMax must be at least 1");
         Require(
             AppendBytesMax >= 0 && InflightBytesMax >= 0 && UncommittedBytesMax >= 0 && UnappliedBytesMax >= 0,

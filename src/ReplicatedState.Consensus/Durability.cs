@@ -31,6 +31,9 @@ public sealed partial class RaftCore
         && (!_out.IsEmpty || _log.HasPending || IsHardStateDirty || IsReadRoundDue
             || ApplyLimit > _applyHanded || _reportedSoftState != new SoftState(_role, _term, _leader));
 
+    /// <summary>Then messages that are repeated anyway don't wait for the disk: while it hangs, each would queue an operation.</summary>
+    private bool IsDiskBehind => _inFlight.Count >= 8;
+
     private bool IsHardStateDirty => _handedHardState.Term != _term || _handedHardState.Vote != _vote;
 
     /// <summary>

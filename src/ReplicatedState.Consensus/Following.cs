@@ -4,6 +4,8 @@ namespace ReplicatedState.Consensus;
 // Keeps I2 (log matching), I13 (no acknowledgement above the durable index) and I20 (no truncation of committed entries).
 public sealed partial class RaftCore
 {
+    private (ulong Term, ulong Index) _lastAcknowledged;
+
     private void OnAppend(in Message m)
     {
         if (m.Log.Index < _commit)
@@ -126,7 +128,12 @@ public sealed partial class RaftCore
     /// Acknowledges the entries up to an index. The answer to an Append also echoes when the leader sent it, and carries this node's
     /// promise.
     /// </summary>
-    private void Acknowledge(RaftId leader, ulong index, long sentAtMs = 0) =>
+    private void Acknowledge(RaftId leader, ulong index, long sentAtMs = 0)
+    {
+        // The leader asks again after each heartbeat. The first answer still waits for the disk.
+        if (IsDiskBehind && index > _durable.Index && _lastAcknowledged == (_term, index))
+            return;
+        _lastAcknowledged = (_term, index);
         Send(new Message
         {
             Kind = MessageKind.AppendResponse,
@@ -136,6 +143,7 @@ public sealed partial class RaftCore
             WallClockMs = Clock.WallMs,
             PromiseMs = sentAtMs == 0 ? 0 : _config.LeasePromiseMs,
         });
+    }
 
     private void CommitThrough(ulong index)
     {

@@ -25,7 +25,7 @@ public sealed partial class RaftCore
     /// any other entry.
     /// </summary>
     /// <remarks>
-    /// A new voter must be a learner that has caught up (<see cref="CoreConfig.CaughtUpEntriesMax"/>).
+    /// A new voter must be a learner that has caught up (<see cref="HasCaughtUp"/>).
     /// A joint configuration that was entered with <see cref="ConfigTransition.Auto"/> or <see cref="ConfigTransition.Joint"/> is left by
     /// this leader or a later one.
     /// A leader that removes itself replicates until the change is committed, without counting itself. Then it transfers leadership and
@@ -94,7 +94,7 @@ public sealed partial class RaftCore
     /// </summary>
     public bool HasCaughtUp(RaftId learner) =>
         _progress.Find(learner) is { Match: > 0, WasHeardFrom: true, HasLostEntries: false } peer
-        && _log.Last.Index - peer.Match <= (ulong)_config.CaughtUpEntriesMax;
+        && (peer.KeepsUp || _log.Last.Index - peer.Match <= (ulong)_config.CaughtUpEntriesMax);
 
     private void AppendConfiguration(Configuration next)
     {

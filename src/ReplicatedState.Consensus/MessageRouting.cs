@@ -159,7 +159,7 @@ public sealed partial class RaftCore
             message.Term = _term;
         if (IsDurable(message))
             _out.SendNow.Add(message);
-        else
+        else if (!IsDiskBehind || message.Kind is not (MessageKind.HeartbeatResponse or MessageKind.ReadIndex))
             CurrentPersist().AfterDurable.Add(message);
     }
 

@@ -92,7 +92,7 @@ public sealed partial class RaftCore
     {
         bool isHealthy = peer.RecentlyActive
             && peer.State == ProgressState.Replicate
-            && peer.Match + (ulong)AppendEntriesMax >= _log.Last.Index;
+            && (peer.KeepsUp || peer.Match + (ulong)AppendEntriesMax >= _log.Last.Index);
         peer.HealthyChecks = isHealthy ? Math.Min(peer.HealthyChecks + 1, HealthyChecksMax) : 0;
     }
 

@@ -16,18 +16,17 @@ public sealed partial class RaftCore
     /// </remarks>
     public ProposeResult Propose(ReadOnlySpan<ProposalData> batch)
     {
-        if (_halted || _role != RaftRole.Leader)
-            return new ProposeResult(ProposeOutcome.NotLeader, 0, 0, _halted ? RaftId.None : _leader, BusyReason.None);
-        BusyReason busy = BusyReasonFor(batch);
-        if (busy != BusyReason.None)
-            return new ProposeResult(ProposeOutcome.Busy, 0, 0, _leader, busy);
+        long bytes = 0;
+        foreach (ref readonly ProposalData proposal in batch)
+            bytes += Entry.OverheadBytes + proposal.Payload.Length;
+        if (RefusalOfBatch(bytes) is { } refusal)
+            return refusal;
         ulong first = _log.Last.Index + 1;
         if (batch.IsEmpty)
             return new ProposeResult(ProposeOutcome.Accepted, first, _term, _leader, BusyReason.None);
-        long bytes = 0;
         long timeMs = StampNext();
         foreach (ref readonly ProposalData proposal in batch)
-            bytes += AppendOwn(proposal.Kind, proposal.Payload, timeMs);
+            AppendOwn(proposal.Kind, proposal.Payload, timeMs);
         _uncommitted.Enqueue((_log.Last.Index, bytes));
         _uncommittedBytes += bytes;
         BroadcastAppend();
@@ -35,25 +34,31 @@ public sealed partial class RaftCore
         return new ProposeResult(ProposeOutcome.Accepted, first, _term, _leader, BusyReason.None);
     }
 
-    private BusyReason BusyReasonFor(ReadOnlySpan<ProposalData> batch)
+    /// <summary>How <see cref="Propose"/> would refuse a batch of at least this size; null if it may take it.</summary>
+    /// <remarks>A caller that asks first needn't build a batch in vain.</remarks>
+    public ProposeResult? RefusalOfBatch(long bytes)
+    {
+        if (_halted || _role != RaftRole.Leader)
+            return new ProposeResult(ProposeOutcome.NotLeader, 0, 0, _halted ? RaftId.None : _leader, BusyReason.None);
+        BusyReason busy = BusyReasonFor(bytes);
+        return busy == BusyReason.None ? null : new ProposeResult(ProposeOutcome.Busy, 0, 0, _leader, busy);
+    }
+
+    private BusyReason BusyReasonFor(long bytes)
     {
         if (!_transferTarget.IsNone)
             return BusyReason.LeadershipTransfer;
-        long bytes = 0;
-        foreach (ref readonly ProposalData proposal in batch)
-            bytes += Entry.OverheadBytes + proposal.Payload.Length;
         // A batch that exceeds the limit by itself is accepted when nothing else is uncommitted. Otherwise it never would be.
         if (_uncommittedBytes > 0 && _uncommittedBytes + bytes > _config.UncommittedBytesMax)
             return BusyReason.UncommittedBytes;
         return _unappliedBytes > _config.UnappliedBytesMax ? BusyReason.UnappliedBytes : BusyReason.None;
     }
 
-    /// <summary>Appends one entry of the current term. Returns its size in byte limits.</summary>
-    private long AppendOwn(EntryKind kind, Payload payload, long? timeMs = null)
+    /// <summary>Appends one entry of the current term.</summary>
+    private void AppendOwn(EntryKind kind, Payload payload, long? timeMs = null)
     {
         var entry = new Entry(_log.Last.Index + 1, _term, kind, timeMs ?? StampNext(), payload);
         AppendEntry(entry);
-        return entry.SizeBytes;
     }
 
     private long StampNext() => _logClock.Stamp(_log.LastLogTimeMs, Clock, Members.Voters, _progress);

@@ -4,6 +4,8 @@ namespace ReplicatedState.Consensus;
 // which proves that the leader still led when the read arrived. The read is linearizable on any state that has applied the noted index.
 // Rounds of heartbeats are numbered within a term, so that a late or duplicate answer never confirms a newer read.
 // One round is under way at a time, and the reads that arrive meanwhile share the next. Regular heartbeats repeat a lost round.
+// A follower's request stands for its answer to a heartbeat: it was sent after the read arrived, and from no later term. So the request
+// needs no round where the follower and the leader are a quorum.
 public sealed partial class RaftCore
 {
     private readonly Queue<PendingRead> _pendingReads = new();
@@ -74,8 +76,16 @@ public sealed partial class RaftCore
             return;
         }
 
-        _pendingReads.Enqueue(new PendingRead(context, _commit, _readRound + 1, Clock.MonotonicMs));
+        if (IsQuorumWith(context.Origin))
+            AnswerRead(context, _commit, Clock.MonotonicMs, leaseTerm: 0);
+        else
+            _pendingReads.Enqueue(new PendingRead(context, _commit, _readRound + 1, Clock.MonotonicMs));
     }
+
+    private bool IsQuorumWith(RaftId asking) =>
+        asking != _config.Self
+        && _progress.Find(asking) is { HasLostEntries: false }
+        && JointQuorum.Count(Members, new Pair(_config.Self, asking)) == ElectionResult.Won;
 
     private void StartWaitingReads()
     {
@@ -207,6 +217,11 @@ public sealed partial class RaftCore
     private readonly record struct PendingRead(ReadContext Context, ulong Index, ulong Round, long AskedAtMs);
 
     private readonly record struct ForwardedRead(ReadContext Context, ReadMode Mode, ulong AskedAtTick, long AskedAtMs);
+
+    private readonly struct Pair(RaftId one, RaftId other) : JointQuorum.IBallots
+    {
+        public bool? Of(RaftId voter) => voter == one || voter == other;
+    }
 
     private readonly struct ConfirmedRounds(RaftCore core) : JointQuorum.IValues
     {

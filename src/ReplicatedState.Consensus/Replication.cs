@@ -5,6 +5,9 @@ namespace ReplicatedState.Consensus;
 // index above what the member has durably).
 public sealed partial class RaftCore
 {
+    /// <summary>The end of the log at the last measurement of who keeps up, and the ticks since.</summary>
+    private (ulong Index, int Ticks) _keepUp;
+
     /// <summary>Reports that messages to a node can't be delivered at the moment.</summary>
     public void ReportUnreachable(RaftId node)
     {
@@ -43,7 +46,17 @@ public sealed partial class RaftCore
 
         StartReads();
         _healthyChecksNeeded = HealthyChecksMin;
+        _keepUp = (ulong.MaxValue, 0);
         _logClock.Start(Clock);
+    }
+
+    private void MeasureKeepingUp()
+    {
+        if (_config.KeepUpTicks == 0 || ++_keepUp.Ticks < _config.KeepUpTicks)
+            return;
+        for (int i = 0; i < _progress.Count; i++)
+            _progress[i].KeepsUp = _progress[i].CountedMatch >= _keepUp.Index;
+        _keepUp = (_log.Last.Index, 0);
     }
 
     private void BroadcastAppend()

@@ -70,6 +70,7 @@ public sealed partial class RaftCore
     private void TickLeader()
     {
         _heartbeatElapsed++;
+        MeasureKeepingUp();
         if (_electionElapsed >= _config.ElectionTicksMin)
         {
             _electionElapsed = 0;

@@ -108,6 +108,33 @@ public sealed class LearnerTests
         Assert.Equal(ConfigOutcome.Accepted, leader.ProposeConfig(ConfigChange.Promote(Four)).Outcome);
     }
 
+    [Theory]
+    [InlineData(3, true)]
+    [InlineData(7, false)]
+    public void Under_load_a_learner_has_caught_up_if_it_stores_entries_in_time(int lateTicks, bool hasCaughtUp)
+    {
+        TestCluster cluster = WithLearner(config => config with { CaughtUpEntriesMax = 0, KeepUpTicks = 5 });
+        var answers = new Queue<(int Tick, Message Message)>();
+        int tick = 0;
+        cluster.Drop = m =>
+        {
+            bool isLate = m.Kind == MessageKind.AppendResponse && m.From == Four;
+            if (isLate)
+                answers.Enqueue((tick + lateTicks, m));
+            return isLate;
+        };
+
+        for (; tick < 30; tick++)
+        {
+            while (answers.TryPeek(out (int Tick, Message Message) next) && next.Tick <= tick)
+                cluster[1].Step(answers.Dequeue().Message);
+            cluster[1].Propose("x");
+            cluster.Tick();
+        }
+
+        Assert.Equal(hasCaughtUp, cluster[1].Core.HasCaughtUp(Four));
+    }
+
     [Fact]
     public void A_responsive_learner_can_be_promoted_right_after_a_quorum_check()
     {

@@ -58,6 +58,29 @@ public sealed class ReadIndexTests
         Assert.Equal(leader.Status.HardState.Commit, Assert.Single(cluster[2].Reads).Index);
     }
 
+    [Theory]
+    [InlineData(3, false, 1)]
+    [InlineData(3, true, 0)]
+    [InlineData(4, false, 0)]
+    public void A_request_confirms_its_read_if_the_asking_voter_and_the_leader_are_a_quorum(int voters, bool asLearner, int confirmed)
+    {
+        var cluster = new TestCluster(voters);
+        cluster.Elect(1);
+        TestNode asking = asLearner ? cluster.AddEmpty(9) : cluster[2];
+        if (asLearner)
+            cluster.Change(1, ConfigChange.AddLearner(asking.Id));
+        cluster.Tick(2);
+        cluster.Drop = static m => m.Kind == MessageKind.Heartbeat;
+
+        asking.RequestRead(Context(asking.Id.Value, 7));
+        cluster.Settle();
+
+        Assert.Equal(confirmed, asking.Reads.Count);
+        cluster.Heal();
+        cluster.Tick(2);
+        Assert.Single(asking.Reads);
+    }
+
     [Fact, Trap("37")]
     public void A_new_leader_confirms_no_read_before_it_has_committed_in_its_term()
     {
@@ -261,7 +284,7 @@ public sealed class ReadIndexTests
     [Fact, Trap("43")]
     public void Every_pending_read_fails_exactly_once_when_leadership_is_lost()
     {
-        var cluster = new TestCluster(3);
+        var cluster = new TestCluster(5);
         cluster.Drop = m => m.Kind == MessageKind.Append;
         TestNode leader = cluster.Elect(1);
         cluster.Tick(); // every node knows the leader

@@ -29,6 +29,21 @@ public sealed class ReplicationTests
         Assert.Equal([sent, sent], cluster.TakeMessages().GroupBy(m => m.To).Select(appends => appends.Sum(m => m.Entries.Length)));
     }
 
+    [Theory]
+    [InlineData(1, 8)]
+    [InlineData(300_000, 4)]
+    [InlineData(2_000_000, 2)]
+    public void The_window_takes_further_messages_while_they_are_small(int bytes, int messages)
+    {
+        var cluster = new TestCluster(3, config => config with { InflightMessagesMax = 2, InflightSmallMessagesMax = 8 });
+        TestNode leader = cluster.Elect(1);
+
+        for (int i = 0; i < 10; i++)
+            leader.Propose(new string('x', bytes));
+
+        Assert.Equal(messages, leader.Core.ProgressOf(new RaftId(2))!.Value.InflightMessages);
+    }
+
     [Fact]
     public void Appends_are_sent_before_the_leaders_disk_has_the_entries_and_followers_alone_can_commit_them()
     {

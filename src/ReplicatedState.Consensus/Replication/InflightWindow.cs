@@ -1,8 +1,9 @@
 namespace ReplicatedState.Consensus;
 
 /// <summary>The unacknowledged Appends to one follower, oldest first, limited in number and in bytes.</summary>
-internal sealed class InflightWindow(int messagesMax, long bytesMax)
+internal sealed class InflightWindow(int messagesMax, int smallMessagesMax, long bytesMax)
 {
+    private const long SmallBytesMax = 1024 * 1024;
     private (ulong LastIndex, long Bytes)[] _ring = new (ulong, long)[4];
     private int _start;
 
@@ -10,7 +11,8 @@ internal sealed class InflightWindow(int messagesMax, long bytesMax)
 
     public long Bytes { get; private set; }
 
-    public bool IsFull => Count >= messagesMax || (bytesMax > 0 && Bytes >= bytesMax);
+    public bool IsFull =>
+        (Count >= messagesMax && (Count >= smallMessagesMax || Bytes >= SmallBytesMax)) || (bytesMax > 0 && Bytes >= bytesMax);
 
     public void Add(ulong lastIndex, long bytes)
     {

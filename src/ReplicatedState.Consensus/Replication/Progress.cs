@@ -60,6 +60,9 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     /// <summary>The member's priority, as last reported.</summary>
     public int Priority { get; set; }
 
+    /// <summary>Whether the member stored the whole log of the last measurement within <see cref="CoreConfig.KeepUpTicks"/>.</summary>
+    public bool KeepsUp { get; set; }
+
     /// <summary>In how many quorum checks in a row the member had answered and kept up.</summary>
     public int HealthyChecks { get; set; }
 
@@ -75,7 +78,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     /// <summary>The match index that counts in a quorum.</summary>
     public ulong CountedMatch => HasLostEntries ? 0 : Match;
 
-    public InflightWindow Inflight { get; } = new(config.InflightMessagesMax, config.InflightBytesMax);
+    public InflightWindow Inflight { get; } = new(config.InflightMessagesMax, config.InflightSmallMessagesMax, config.InflightBytesMax);
 
     public bool IsPaused => State == ProgressState.Snapshot || FlowPaused || HasLostEntries;
 
@@ -95,6 +98,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         PromiseMs = 0;
         Priority = 0;
         HealthyChecks = 0;
+        KeepsUp = false;
         HasLostEntries = false;
         Inflight.Clear();
     }

@@ -16,6 +16,20 @@ public sealed class ReadTraps(ITestOutputHelper output) : TrapTests(output)
         Assert.Empty(leader.Reads);
     });
 
+    [Fact, Trap("14", "ReadConfirmedByAnyFollower")]
+    public void A_deposed_leader_confirms_no_read_of_the_one_follower_that_it_has_left() => Play(() =>
+    {
+        TestCluster cluster = Plain(5);
+        cluster.Elect(1);
+        cluster.ConnectOnly(3, 4, 5);
+        cluster.Elect(3).Propose("x");
+        cluster.Settle();
+        cluster.ConnectOnly(1, 2);
+        Read(cluster[2], 1);
+        cluster.Settle();
+        Assert.Empty(cluster[2].Reads);
+    });
+
     [Fact, Trap("37", "ReadBeforeCommitInTerm")]
     public void A_new_leader_answers_no_read_before_it_has_committed_in_its_term() => Play(() =>
     {

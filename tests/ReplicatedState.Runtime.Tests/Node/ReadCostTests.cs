@@ -20,7 +20,7 @@ public sealed class ReadCostTests
 
     [Theory]
     [InlineData(ConsistencyLevel.Linearizable, true, 4)] // two heartbeats and their responses
-    [InlineData(ConsistencyLevel.Linearizable, false, 6)] // the same, a request to the leader and its response
+    [InlineData(ConsistencyLevel.Linearizable, false, 2)] // a request to the leader and its response
     [InlineData(ConsistencyLevel.Lease, true, 0)]
     [InlineData(ConsistencyLevel.Lease, false, 2)]
     [InlineData(ConsistencyLevel.BoundedStaleness, true, 0)]
