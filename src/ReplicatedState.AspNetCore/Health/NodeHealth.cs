@@ -11,8 +11,11 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
     /// <summary>The longest time in milliseconds that committed entries may wait to be applied.</summary>
     private const long BehindMsMax = 10_000;
 
-    /// <summary>The most committed entries that may wait to be applied.</summary>
+    /// <summary>The most committed entries that may wait longer than <see cref="PauseMsMax"/> to be applied.</summary>
     private const ulong LagMax = 10_000;
+
+    /// <summary>A busy machine passes that number in every pause for a snapshot or a hash, and all replicas may pause at once.</summary>
+    private const long PauseMsMax = 2000;
 
     /// <summary>
     /// Returns why the process should be restarted; null if it shouldn't. This never depends on other nodes, because restarting this node
@@ -88,7 +91,7 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         ulong committed = Math.Max(group.Commit, group.LeaderCommit);
         if (!group.HasCaughtUp)
             return $"Group '{group.Name}' restores its state: it has applied {group.Applied} of {committed} entries.";
-        if (committed > group.Applied + LagMax || group.BehindMs > BehindMsMax)
+        if (group.BehindMs > (committed > group.Applied + LagMax ? PauseMsMax : BehindMsMax))
             return $"Group '{group.Name}' is behind: it has applied {group.Applied} of {committed} committed entries, "
                 + $"and the next one has waited for {group.BehindMs / 1000} s.";
         return null;
