@@ -36,7 +36,9 @@ internal static class CoreSettings
             UncommittedBytesMax = raft.BacklogBytes,
             UnappliedBytesMax = raft.BacklogBytes,
             CaughtUpEntriesMax = 128,
+            KeepUpTicks = Math.Max(1, minTicks / 2),
             InflightMessagesMax = raft.DisablePipeline ? 1 : 32,
+            InflightSmallMessagesMax = raft.DisablePipeline ? 1 : 512, // every turn of a round trip may send one
         };
     }
 }

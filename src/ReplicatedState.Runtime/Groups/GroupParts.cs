@@ -99,7 +99,7 @@ internal sealed class GroupParts
         Encoding = new EncodingAgreement(
             node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.Supervisor);
 
-        var compaction = new LogCompaction(node, group, Core, log, Reports, backlog, space, Storage);
+        Compaction = new LogCompaction(node, group, Core, log, Reports, backlog, space, Storage);
         Capture = new SnapshotCapture(
             node,
             group,
@@ -114,7 +114,7 @@ internal sealed class GroupParts
             Confirmation,
             services.Memory,
             services.Captures,
-            compaction,
+            Compaction,
             services.Snapshots,
             Storage,
             mail,
@@ -130,7 +130,7 @@ internal sealed class GroupParts
             Loans,
             Apply,
             backlog,
-            compaction,
+            Compaction,
             Trust,
             waiters,
             services.SnapshotFiles,
@@ -139,7 +139,7 @@ internal sealed class GroupParts
 
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
-        Succession = new Succession(node, view, Core, Reports);
+        Succession = new Succession(node, view, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch, CatchingUp);
@@ -226,6 +226,8 @@ internal sealed class GroupParts
     public LogTime Time { get; }
 
     public Succession Succession { get; }
+
+    public LogCompaction Compaction { get; }
 
     public LogHandover Handover { get; }
 

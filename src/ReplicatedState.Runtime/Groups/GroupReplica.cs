@@ -286,6 +286,7 @@ internal sealed class GroupReplica
             Parts.Reads.OnFailed(failed);
         foreach (SnapshotNeed need in effects.SnapshotNeeds)
         {
+            Parts.Compaction.OnSending(need.Follower);
             if (Parts.Comparison.MaySend(need.Follower, Parts.Log.Snapshot.Index))
                 _services.Snapshots.Send(Mail, need.Follower, Parts.Log.Snapshot);
             else

@@ -72,6 +72,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     /// <summary>The context of the shard's thread, with the invariant culture and no caller's values; null before its first turn.</summary>
     public ExecutionContext? Context { get; private set; }
 
+    /// <summary>With a batch waiting, the next sync begins before this thread has woken. With few cores, the shard runs first.</summary>
+    private bool WouldMissNextSync => !_node.Options.HasFewCores && _services.Storage.Waiting > 0;
+
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
     {
@@ -105,7 +108,8 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         if (!_mailbox.TryPost(ShardMail.Request(group, request)))
             return false;
         bool sendsHere = (IsAloneAgain() || isBatch) && isOnlySent && Handoff.Current is null;
-        if (!group.Parts.Incoming.Awaits(first) && !(sendsHere && TryTurnHere()))
+        bool waitsAnyway = group.Parts.Incoming.Awaits(first) && !(first == Awaited.Disk && WouldMissNextSync);
+        if (!waitsAnyway && !(sendsHere && TryTurnHere()))
             _wake?.Wake();
         return true;
     }

@@ -169,7 +169,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         bool waits = false;
         foreach (GroupReplica group in _groups)
         {
-            waits |= group.Parts.Succession.HandOver("it stops");
+            waits |= group.Parts.Succession.Leave();
             Touch(group);
         }
 

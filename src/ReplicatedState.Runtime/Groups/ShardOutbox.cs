@@ -81,12 +81,13 @@ internal sealed class ShardOutbox(FrameAssembler frames, int tickMs)
 
     private static Lane? LaneIfHeld(in Message message, RaftCore core)
     {
-        if (!message.Entries.IsEmpty || core.ProgressOf(message.To) is not { State: ProgressState.Replicate } member)
+        if (!message.Entries.IsEmpty || core.ProgressOf(message.To) is not { } member)
             return null;
         return message.Kind switch
         {
             // If it overtook entries that are under way, the follower would reject it, and the leader would send them again.
-            MessageKind.Append => member.Match < message.Log.Index ? Lane.Bulk : Lane.Control,
+            MessageKind.Append when member.State == ProgressState.Replicate =>
+                member.Match < message.Log.Index ? Lane.Bulk : Lane.Control,
 
             // The members that have answered the last round are a quorum.
             MessageKind.Heartbeat when core.IsConfirmingReads && member.ConfirmedRound + 1 < message.ReadRound => Lane.Control,

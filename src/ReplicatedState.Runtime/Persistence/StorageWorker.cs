@@ -26,6 +26,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     /// </summary>
     private const int MaintenanceDelayMs = 20;
 
+    private const long QuickSyncUsMax = 3000;
+
     private readonly NodeContext _node;
     private readonly NodeMetrics _metrics;
     private readonly ILogStore _store;
@@ -38,6 +40,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private readonly long _batchDelayMaxUs;
     private IWakeHandle? _wake;
     private long _writingSinceUs = Idle;
+    private long _lastSyncUs;
     private long? _maintainAtMs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
@@ -61,8 +64,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     /// <inheritdoc/>
     public bool ExpectsWorkSoon => _admission.Calls > 0;
 
-    /// <summary>With more cores, another thread can read a socket during a sync.</summary>
-    public bool AllowsHandoff => _node.Options.HasFewCores;
+    /// <summary>With more cores, or slow syncs, it pays that another thread can read a socket during a sync.</summary>
+    public bool AllowsHandoff => _node.Options.HasFewCores && Volatile.Read(ref _lastSyncUs) <= QuickSyncUsMax;
 
     /// <inheritdoc/>
     public bool Blocks => true;
@@ -176,7 +179,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
             long beganUs = _node.Clock.MonotonicUs;
             _store.Sync();
             Syncs++;
-            _metrics.Sync.Record(_node.Clock.MonotonicUs - beganUs);
+            Volatile.Write(ref _lastSyncUs, _node.Clock.MonotonicUs - beganUs);
+            _metrics.Sync.Record(_lastSyncUs);
             _metrics.SyncBatch.Record(written);
         }
         else if (!_syncEntries)

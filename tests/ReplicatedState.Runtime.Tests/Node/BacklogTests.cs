@@ -22,6 +22,31 @@ public sealed class BacklogTests
             calls.Select(static call => call.Status));
     }
 
+    [Theory]
+    [InlineData(true, ReplyStatus.Overloaded)]
+    [InlineData(false, ReplyStatus.NotLeader)]
+    public void A_refused_command_is_not_copied(bool atLeader, ReplyStatus refusal)
+    {
+        var cluster = new TestCluster(3, raft: TestCluster.Raft with { BacklogBytes = 1 });
+        foreach (TestNode member in cluster.Nodes)
+        {
+            member.Measuring = new MeasuringScheduler(cluster.Scheduler);
+            member.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        TestNode node = cluster.Nodes.First(member => member.Leads() == atLeader);
+        byte[] command = Tally.Add(new string('a', 2_000_000), 1);
+        long allocated = node.Measuring!.Allocated;
+
+        cluster.Leader.Command(Tally.Add("fills the backlog", 1));
+        TestCall call = node.Command(command);
+        cluster.RunUntil(() => call.IsComplete);
+
+        Assert.Equal(refusal, call.Status);
+        Assert.InRange(node.Measuring.Allocated - allocated, 0, command.Length / 2);
+    }
+
     [Fact]
     public void A_writer_that_got_no_memory_releases_its_slab_only_once()
     {

@@ -18,8 +18,66 @@ public sealed class StalledDiskTests
         Assert.Equal(RaftRole.Follower, stalled.Group()!.Role);
         TestCall call = cluster.Leader.Command(Tally.Add("a", 1));
         cluster.RunUntil(() => call is { IsComplete: true, Status: ReplyStatus.Ok });
+        cluster.RunFor(10_000);
+        Assert.InRange(stalled.Running!.RunningParts.Storage.Waiting, 1, 12); // no heartbeat of the new term has queued anything
         stalled.Actors.Release();
         cluster.RunUntil(() => stalled.Group()!.Applied >= call.Index);
+    }
+
+    [Fact]
+    public void A_follower_whose_disk_stalls_queues_no_operation_for_each_heartbeat()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode stalled = cluster.Nodes.First(static node => !node.Leads());
+        stalled.Actors.Hold(static name => name == "storage");
+        TestCall call = cluster.Leader.Command(Tally.Add("a", 1));
+
+        cluster.RunFor(10_000);
+
+        Assert.InRange(stalled.Running!.RunningParts.Storage.Waiting, 1, 8);
+        stalled.Actors.Release();
+        cluster.RunUntil(() => cluster.Leader.Group()!.Peers.All(peer => peer.Match == call.Index));
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(2, 2)]
+    public void With_many_cores_a_command_joins_the_batch_that_waits_for_the_next_sync(int shards, int waiting)
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Shards = shards };
+        node.Start();
+        cluster.RunFor(2001);
+        node.Actors.Hold(static name => name == "storage");
+
+        for (int i = 0; i < 2; i++)
+        {
+            node.Command(Tally.Add("a", 1));
+            cluster.Scheduler.RunUntilIdle();
+        }
+
+        // With few cores, the storage thread runs the shard between two syncs.
+        Assert.Equal(waiting, node.Running!.RunningParts.Storage.Waiting);
+    }
+
+    [Fact]
+    public void A_thread_that_reads_a_socket_runs_syncs_only_while_they_are_quick()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        var allowed = new List<bool>();
+
+        foreach (int syncUs in (int[])[1000, 5000, 1000])
+        {
+            node.Store.Syncing = () => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + syncUs);
+            TestCall call = node.Command(Tally.Add("a", 1));
+            cluster.RunUntil(() => call.IsComplete);
+            allowed.Add(node.Running!.RunningParts.Storage.AllowsHandoff);
+        }
+
+        Assert.Equal([true, false, true], allowed);
     }
 
     [Fact]

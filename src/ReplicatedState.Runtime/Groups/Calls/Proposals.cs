@@ -30,6 +30,7 @@ internal sealed class Proposals(
     private const long BatchBytesMax = 1024 * 1024;
     private readonly List<NodeRequest> _arrived = [];
     private readonly List<(EntryKind Kind, byte[] Payload)> _own = [];
+    private readonly TransferPause _pause = new(node, core, completions);
     private ProposalData[] _batch = [];
     private long _unknownAtMs = long.MaxValue;
 
@@ -39,6 +40,7 @@ internal sealed class Proposals(
     /// <summary>Takes an admitted call that changes the state.</summary>
     public void Take(NodeRequest request)
     {
+        _pause.Add(request.Payload.Length);
         if (core.Role == RaftRole.Leader && waiters.TryJoin(request, core.Status.HardState.Term))
             request.ReleasePayload();
         else if (IsWindowFull(request))
@@ -57,7 +59,7 @@ internal sealed class Proposals(
     public void Propose()
     {
         ProposeOwn();
-        if (_arrived.Count == 0)
+        if (_pause.Holds(_arrived.Count) || _arrived.Count == 0)
             return;
         bool leads = core.Role == RaftRole.Leader;
         if (leads && (space.Refusal ?? memory.Refusal) is { } lack)
@@ -83,7 +85,13 @@ internal sealed class Proposals(
         try
         {
             for (int count; from < _arrived.Count; from += count)
-                ProposeBatch(from, count = BatchLength(from));
+            {
+                (count, long bytes) = BatchAt(from);
+                if (core.RefusalOfBatch(bytes) is { } refusal)
+                    RefuseBatch(from, count, refusal); // before it is copied: an overloaded leader refuses each command many times
+                else
+                    ProposeBatch(from, count);
+            }
         }
         finally
         {
@@ -111,9 +119,17 @@ internal sealed class Proposals(
             _unknownAtMs = nowMs + node.Options.Raft.ElectionTimeoutMaxMs;
     }
 
-    /// <summary>Ends the calls that have waited too long for their entry.</summary>
+    /// <summary>Ends the calls that have waited too long for a leader or for their entry.</summary>
     public void Expire(long nowMs)
     {
+        for (int at = _arrived.Count - 1; at >= 0; at--)
+        {
+            if (_arrived[at] is var late && late.DeadlineMs > nowMs)
+                continue;
+            _arrived.RemoveAt(at);
+            completions.Refuse(late, ReplyStatus.DeadlineExceeded, "The deadline passed while leadership was being handed over.");
+        }
+
         waiters.ExpireAt(nowMs);
         if (nowMs < _unknownAtMs)
             return;
@@ -173,18 +189,14 @@ internal sealed class Proposals(
     }
 
     /// <summary>The core takes or refuses a batch as a whole. So a large command goes alone, and small ones still get in.</summary>
-    private int BatchLength(int from)
+    private (int Count, long Bytes) BatchAt(int from)
     {
         int countMax = Math.Min(node.Options.Raft.ReplicationBatchSize, _arrived.Count - from);
         int count = 1;
-        for (long bytes = _arrived[from].Payload.Length; count < countMax; count++)
-        {
-            bytes += _arrived[from + count].Payload.Length;
-            if (bytes > BatchBytesMax)
-                break;
-        }
-
-        return count;
+        long bytes = _arrived[from].Payload.Length;
+        while (count < countMax && bytes + _arrived[from + count].Payload.Length <= BatchBytesMax)
+            bytes += _arrived[from + count++].Payload.Length;
+        return (count, bytes);
     }
 
     private void ProposeBatch(int from, int count)
@@ -194,23 +206,34 @@ internal sealed class Proposals(
         for (int i = 0; i < count; i++)
             _batch[i] = Encode(_arrived[from + i]);
         ProposeResult result = core.Propose(_batch.AsSpan(0, count));
-        if (result.Outcome == ProposeOutcome.Accepted)
-            telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
-        for (int i = 0; i < count; i++)
+
+        // If the core accepted the entries, it holds references of its own.
+        foreach (ref readonly ProposalData proposal in _batch.AsSpan(0, count))
+            proposal.Payload.Release();
+        Array.Clear(_batch, 0, count);
+        if (result.Outcome != ProposeOutcome.Accepted)
         {
-            // If the core accepted the entry, it holds a reference of its own.
-            _batch[i].Payload.Release();
-            NodeRequest request = _arrived[from + i];
-            request.ReleasePayload();
-            if (result.Outcome == ProposeOutcome.Accepted)
-                waiters.Add(result.FirstIndex + (ulong)i, result.Term, request);
-            else if (result.Outcome == ProposeOutcome.NotLeader)
-                completions.NotLeader(request);
-            else
-                completions.Refuse(request, ReplyStatus.Overloaded, Describe(result.Reason));
+            RefuseBatch(from, count, result);
+            return;
         }
 
-        Array.Clear(_batch, 0, count);
+        telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
+        for (int i = 0; i < count; i++)
+        {
+            _arrived[from + i].ReleasePayload();
+            waiters.Add(result.FirstIndex + (ulong)i, result.Term, _arrived[from + i]);
+        }
+    }
+
+    private void RefuseBatch(int from, int count, in ProposeResult refusal)
+    {
+        foreach (NodeRequest request in CollectionsMarshal.AsSpan(_arrived).Slice(from, count))
+        {
+            if (refusal.Outcome == ProposeOutcome.NotLeader)
+                completions.NotLeader(request);
+            else
+                completions.Refuse(request, ReplyStatus.Overloaded, Describe(refusal.Reason));
+        }
     }
 
     private void ProposeOwn()

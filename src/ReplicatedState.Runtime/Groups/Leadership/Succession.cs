@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>
 /// Transfers this group's leadership: when the node stops, when an operator asks for it, and when another member can serve better.
 /// </summary>
-internal sealed class Succession(NodeContext node, ClusterView view, RaftCore core, MemberReports reports)
+internal sealed class Succession(NodeContext node, ClusterView view, RaftCore core, MemberReports reports, ProposalWaiters waiters)
 {
     /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
     public const string Drained = "it is drained (rsctl node undrain ends that).";
@@ -17,6 +17,7 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
     private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
     private long _leadsSinceMs;
+    private bool _isLeaving;
 
     /// <summary>Why this node began a transfer. The core tells the successor later, and gives up after an election timeout.</summary>
     private (string Reason, long UntilMs)? _begun;
@@ -60,6 +61,17 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
     public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(StepDown(IsUndrained) || core.StepDown(), reason);
+
+    /// <summary>
+    /// Transfers leadership because the node stops, and returns whether it should wait. The successor may need this node's vote, and
+    /// commits the commands that wait here.
+    /// </summary>
+    public bool Leave()
+    {
+        if (core.Role != RaftRole.Leader)
+            return _isLeaving && (core.Status.Leader.IsNone || waiters.Count > 0);
+        return _isLeaving = HandOver("it stops");
+    }
 
     /// <summary>Transfers leadership for an operator. Returns null, or why that isn't possible.</summary>
     /// <param name="targetName">The new leader's name; null for the member that is closest.</param>

@@ -23,7 +23,13 @@ internal sealed class LogCompaction(
     /// </summary>
     private const ulong HeldBackTimesMax = 8;
 
+    /// <summary>The entries behind a snapshot that was sent may be this many times larger than it. Another would take as long.</summary>
+    private const ulong RecipientTimesMax = 4;
+
     private const long LowSpaceIntervalMs = 1000;
+
+    /// <summary>The members that were sent a snapshot, until they have passed the newest one.</summary>
+    private readonly HashSet<RaftId> _recipients = [];
 
     private long _lastMs;
     private long? _lastTrailing;
@@ -32,6 +38,9 @@ internal sealed class LogCompaction(
 
     /// <summary>The log is replayed in place of the snapshot at an index, so it stays until there is a newer one.</summary>
     public void OnUnreadable(ulong snapshotIndex) => _unreadable = snapshotIndex;
+
+    /// <summary>A member is sent the newest snapshot.</summary>
+    public void OnSending(RaftId member) => _recipients.Add(member);
 
     /// <summary>
     /// Compacts the log again after a while, because followers that needed its oldest entries may have caught up. Also does so at the start
@@ -72,9 +81,7 @@ internal sealed class LogCompaction(
         // Trailing entries may be what fills the disk. A node that kept them would never accept writes again.
         ulong target = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, trailing);
         ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
-        if (!space.IsLow)
-            longest = Math.Max(longest, backlog.SnapshotInEntries);
-        ulong oldest = Math.Max(log.Base.Index, snapshotIndex - Math.Min(snapshotIndex, longest));
+        ulong snapshotInEntries = space.IsLow ? 0 : backlog.SnapshotInEntries;
         foreach (RaftId member in core.Status.Configuration.Members())
         {
             if (!reports.IsAround(member, core.Clock.MonotonicMs) || core.ProgressOf(member) is not { } progress)
@@ -83,7 +90,10 @@ internal sealed class LogCompaction(
             // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
             ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
             bool isUnreachable = progress.State == ProgressState.Probe && has == progress.Match;
-            if (has >= oldest && !isUnreachable)
+            if (progress.State == ProgressState.Replicate && has > snapshotIndex)
+                _recipients.Remove(member);
+            ulong heldMax = Math.Max(longest, snapshotInEntries * (_recipients.Contains(member) ? RecipientTimesMax : 1));
+            if (has >= log.Base.Index && has + heldMax >= snapshotIndex && !isUnreachable)
                 target = Math.Min(target, has);
         }
 

@@ -185,13 +185,13 @@ internal sealed class SnapshotCapture(
     /// <summary>Writes the metadata of the saved snapshot once it is confirmed, or can't wait any longer.</summary>
     public void RecordIfConfirmed(long nowMs)
     {
-        if (_saved is not { Meta.Index: var index })
+        if (_saved is not { Meta.Index: var index, SinceUs: var sinceUs })
             return;
         if (_isOrdered || IsVoid(index) || confirmation.IsConfirmed(index))
         {
             Record();
         }
-        else if (nowMs >= _providedByMs || schedule.IsOverdue(index, nowMs))
+        else if (nowMs >= _providedByMs || schedule.IsOverdue(index, (node.Clock.MonotonicUs - sinceUs) / 1000, nowMs))
         {
             node.Log.SnapshotUnconfirmed(group.Id, group.Name, index);
             Record();

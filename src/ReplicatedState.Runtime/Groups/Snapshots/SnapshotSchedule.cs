@@ -33,8 +33,9 @@ internal sealed class SnapshotSchedule(
     public bool IsSpaceLow => space.IsLow;
 
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
-    public bool IsOverdue(ulong savedIndex, long nowMs) =>
-        space.IsLow || PressureSince(savedIndex, nowMs) >= SnapshotTiming.ConfirmationPatience;
+    /// <remarks>A confirmation takes a few heartbeats, however quickly the log grows.</remarks>
+    public bool IsOverdue(ulong savedIndex, long waitedMs, long nowMs) => space.IsLow
+        || (waitedMs >= node.Options.Raft.ElectionTimeoutMaxMs && PressureSince(savedIndex, nowMs) >= SnapshotTiming.ConfirmationPatience);
 
     /// <summary>At least one entry is counted, so that the interval ends a wait in an idle group too.</summary>
     private double PressureSince(ulong index, long nowMs) => SnapshotTiming.Pressure(

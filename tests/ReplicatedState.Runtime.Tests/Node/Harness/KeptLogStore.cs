@@ -35,6 +35,9 @@ internal sealed class KeptLogStore : ILogStore
     /// <summary>Called before each write.</summary>
     public Action? Writing { get; set; }
 
+    /// <summary>Called in each sync.</summary>
+    public Action? Syncing { get; set; }
+
     public IReadOnlyList<GroupId> Groups => Torn is { } torn && _torn is not null ? [.. _inner.Groups, torn] : _inner.Groups;
 
     public StoredGroup Load(GroupId group) =>
@@ -73,6 +76,7 @@ internal sealed class KeptLogStore : ILogStore
     {
         if (FailsOnSync)
             throw new StorageFailedException("The test lets the sync fail.");
+        Syncing?.Invoke();
         Syncs++;
         _inner.Sync();
     }

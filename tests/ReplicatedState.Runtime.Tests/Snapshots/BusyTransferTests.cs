@@ -1,0 +1,81 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
+using ReplicatedState.Runtime.Wire;
+
+namespace ReplicatedState.Runtime.Tests.Snapshots;
+
+/// <summary>A follower gets a snapshot over a slow link, while the leader has work.</summary>
+public sealed class BusyTransferTests
+{
+    private const int Keys = 100;
+    private const int KeyBytes = 400;
+    private const int TransferMs = 4000;
+
+    [Fact]
+    public void The_leader_keeps_the_log_behind_a_snapshot_although_it_takes_newer_ones_during_the_transfer()
+    {
+        TestCluster cluster = Transferring(out TestNode straggler);
+        ulong sent = cluster.Leader.Group()!.SnapshotIndex;
+
+        // In the time of one transfer, the log grows by two and a half times the state.
+        for (int key = 0; straggler.Group()!.Applied < cluster.Leader.Group()!.SnapshotIndex; key++)
+        {
+            Assert.True(key < 20 * Keys, $"It doesn't catch up: {cluster.Describe()}");
+            cluster.Leader.Command(Add(key));
+            cluster.RunFor(TransferMs * 2 / 5 / Keys);
+        }
+
+        Assert.True(cluster.Leader.Group()!.SnapshotIndex > sent + Keys);
+        Assert.Equal(1, straggler.Group()!.SnapshotsInstalled);
+    }
+
+    [Fact]
+    public void Rounds_of_reads_stay_off_the_link_of_a_follower_that_they_do_not_need()
+    {
+        const int Reads = 1000;
+        TestCluster cluster = Transferring(out TestNode straggler);
+        TestNode leader = cluster.Leader;
+        long frames = leader.Transport.Frames;
+        straggler.Actors.Hold(static name => name.StartsWith("shard", StringComparison.Ordinal)); // the other one answers first
+
+        for (int i = 0; i < Reads; i++)
+        {
+            TestCall read = leader.Query(Tally.TotalOf("a"));
+            cluster.RunUntil(() => read.IsComplete);
+        }
+
+        Assert.Contains(leader.Group()!.Peers, static peer => peer.State == ProgressState.Snapshot);
+        Assert.InRange(leader.Transport.Frames - frames, Reads, 1.25 * Reads);
+    }
+
+    private static byte[] Add(int key) => Tally.Add($"{key % Keys,KeyBytes}", 1);
+
+    private static TestCluster Transferring(out TestNode straggler)
+    {
+        var cluster = new TestCluster(3, raft: TestCluster.Raft with { SnapshotThreshold = 0, SnapshotLogBytes = 1000, TrailingLogs = 1 });
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Options = node.Options with
+            {
+                Transport = node.Options.Transport with
+                {
+                    SnapshotChunkBytes = 1024,
+                    SnapshotBytesPerSecond = Keys * KeyBytes * 1000 / TransferMs,
+                },
+            };
+            node.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        (straggler = cluster.Nodes.First(static node => !node.Leads())).Kill();
+        for (int key = 0; key < 2 * Keys; key++)
+            cluster.Run(Add(key));
+        cluster.Snapshot(cluster.Leader);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) > 0);
+        return cluster;
+    }
+}
