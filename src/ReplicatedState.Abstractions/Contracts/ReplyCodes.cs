@@ -8,4 +8,10 @@ internal static class ReplyCodes
     /// the session, and that also bars it. So no attempt was or will be executed, and the command may go to another session.
     /// </summary>
     public const string NeverExecuted = "never_executed";
+
+    /// <summary>
+    /// <see cref="ReplyStatus.Overloaded"/> from a leader that steps down if it loses its quorum. Another node would only redirect the
+    /// command to it.
+    /// </summary>
+    public const string LeaderBusy = "leader_busy";
 }

@@ -54,6 +54,20 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public async Task A_command_that_a_busy_leader_refuses_is_not_sent_to_followers()
+    {
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => ++attempts <= 4 ? Reply.Of(ReplyStatus.Overloaded, "leader_busy") : Reply.Ok());
+        await using var client = new TestClient(cluster);
+
+        Task<string> call = client.CommandAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        Assert.Equal("done", await call);
+        Assert.Equal(Enumerable.Repeat("a:1", 5), cluster.Commands.Select(sent => sent.Address));
+    }
+
+    [Fact]
     public async Task A_node_that_stays_overloaded_is_replaced_by_another_one()
     {
         var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.Overloaded) : Reply.Ok());

@@ -23,6 +23,22 @@ public sealed class BacklogTests
     }
 
     [Theory]
+    [InlineData(true, ReplyCodes.LeaderBusy)]
+    [InlineData(false, null)]
+    public void A_full_leader_keeps_its_clients_only_if_it_would_notice_the_loss_of_its_quorum(bool checksQuorum, string? code)
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { BacklogBytes = 1, CheckQuorum = checksQuorum });
+        cluster.Held.Hold(static name => name == "storage");
+        cluster.Leader.Command(Tally.Add("fills the backlog", 1));
+        cluster.RunFor(5);
+
+        TestCall call = cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => call.IsComplete);
+
+        Assert.Equal((ReplyStatus.Overloaded, code), (call.Status, call.Code));
+    }
+
+    [Theory]
     [InlineData(true, ReplyStatus.Overloaded)]
     [InlineData(false, ReplyStatus.NotLeader)]
     public void A_refused_command_is_not_copied(bool atLeader, ReplyStatus refusal)

@@ -232,7 +232,7 @@ internal sealed class Proposals(
             if (refusal.Outcome == ProposeOutcome.NotLeader)
                 completions.NotLeader(request);
             else
-                completions.Refuse(request, ReplyStatus.Overloaded, Describe(refusal.Reason));
+                completions.Refuse(request, ReplyStatus.Overloaded, Describe(refusal.Reason), CodeOf(refusal.Reason));
         }
     }
 
@@ -279,6 +279,9 @@ internal sealed class Proposals(
                 }
         }
     }
+
+    private string? CodeOf(BusyReason reason) =>
+        reason != BusyReason.LeadershipTransfer && node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null;
 
     private static string Describe(BusyReason reason) => reason switch
     {

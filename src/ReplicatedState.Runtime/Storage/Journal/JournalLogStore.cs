@@ -185,6 +185,8 @@ public sealed partial class JournalLogStore : ILogStore
                     throw OutOfRange(log, index);
                 if (index > log.LastIndex || count == into.Length)
                     return count;
+                if (count > 0 && log.PlaceOf(index).SizeBytes - JournalRecord.SizeOf(0) > bytesMax)
+                    return count; // a large entry isn't read only to learn that it doesn't fit
                 Entry entry = ReadEntry(log, index);
                 bytesMax -= entry.SizeBytes;
                 if (count > 0 && bytesMax < 0)
