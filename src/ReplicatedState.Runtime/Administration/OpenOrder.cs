@@ -43,6 +43,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>TakeSnapshot: the index that the snapshot must reach. CompareStates: the one behind which states are compared.</summary>
     public ulong SnapshotIndex { get; set; }
 
+    /// <summary>CompareStates: how often this node has ordered the hashes.</summary>
+    public int HashOrders { get; set; }
+
     /// <summary>TakeSnapshot: the trouble that was known before the order.</summary>
     public Node.SnapshotTrouble? TroubleBefore { get; set; }
 

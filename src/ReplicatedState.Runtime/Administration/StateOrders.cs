@@ -11,7 +11,7 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
     {
         if (open.Obstacle is { } refused)
             return refused;
-        if (status.StateComparison is { } comparison && open.IsBegun && comparison.Index > open.SnapshotIndex)
+        if (status.StateComparison is { } comparison && open.HashOrders > 0 && comparison.Index > open.SnapshotIndex)
         {
             if (comparison.Differing.Count > 0)
                 return AdministrationOutcome.Refuse(
@@ -26,12 +26,16 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
                     comparison.Index);
         }
 
+        // A member that was down, or got the state by snapshot, may have missed the index, so the order is repeated. The pauses double,
+        // and begin when this replica's hash is done, because a large state may take longer than a pause.
+        if (open.HashOrders > 0 && replica.Parts.Apply.AwaitsStateHash)
+            open.RepeatAtMs = nowMs + PauseMs(open);
         if (nowMs < open.RepeatAtMs)
             return null;
         open.IsBegun = true;
-        open.SnapshotIndex = status.LastIndex;
-        // A member that was down, or got the state by snapshot, may have missed the index. So the order is repeated after this time.
-        open.RepeatAtMs = nowMs + (10L * node.Options.Raft.ElectionTimeoutMaxMs);
+        if (open.HashOrders++ == 0)
+            open.SnapshotIndex = status.LastIndex;
+        open.RepeatAtMs = nowMs + PauseMs(open);
         replica.Shard.Post(ShardMail.Operation(replica, new OrderedOperation(supervisor, open, AdministrationRefusal.Rejected)
         {
             Kind = GroupOperationKind.CompareStates,
@@ -39,6 +43,8 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
         }));
         return null;
     }
+
+    private long PauseMs(OpenOrder open) => (10L * node.Options.Raft.ElectionTimeoutMaxMs) << Math.Min(open.HashOrders - 1, 10);
 
     private static string Join(IReadOnlyList<string> names) => string.Join(", ", names);
 }

@@ -1,5 +1,5 @@
-using System.Buffers;
 using MessagePack;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Serialization;
 
 namespace ReplicatedState.Runtime.Apply;
@@ -28,12 +28,13 @@ internal static class StateMigration
 
     private static IStateMachine Copy(StateMachineDefinition definition, IStateMachine machine, int version, CommandContext context)
     {
-        var bytes = new ArrayBufferWriter<byte>();
+        // An array would end at 2 GiB. The pieces don't return to their pool, because a formatter may keep the bytes that it has read.
+        var bytes = new SnapshotBuffer();
         var writer = new MessagePackWriter(bytes);
         machine.WriteSnapshot(ref writer, version);
         writer.Flush();
         IStateMachine copy = definition.Create();
-        var reader = new MessagePackReader(bytes.WrittenMemory);
+        var reader = new MessagePackReader(bytes.AsSequence());
         copy.ReadSnapshot(
             ref reader, version, context.BehaviorLevel == BehaviorLevels.Oldest ? DecodeOrigin.FirstLevelSnapshot : DecodeOrigin.Snapshot);
         return copy;

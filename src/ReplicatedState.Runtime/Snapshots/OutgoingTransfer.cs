@@ -49,6 +49,9 @@ internal sealed class OutgoingTransfer(
     /// </summary>
     public long ProgressAtMs { get; set; }
 
+    /// <summary>How long it took to check the file before it was offered.</summary>
+    public long CheckMs { get; init; }
+
     /// <summary>When the progress was last logged. At first, when the transfer began.</summary>
     public long LoggedAtMs { get; set; }
 

@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Wire;
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Snapshots;
 

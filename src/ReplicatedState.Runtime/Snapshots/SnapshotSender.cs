@@ -26,9 +26,10 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     private readonly TransferRate _rate = new(node.Options.Transport.SnapshotBytesPerSecond);
     private readonly List<Request> _waiting = [];
     private readonly List<OutgoingTransfer> _transfers = [];
-    private readonly Dictionary<(GroupId Group, RaftId To), (string Reason, long AtMs)> _refusals = [];
+    private readonly Dictionary<(GroupId Group, RaftId To), (string Reason, long UntilMs)> _refusals = [];
     private ulong _number = node.BootId;
     private byte[] _chunk = [];
+    private long _pumpedAtMs;
 
     /// <summary>True while a transfer is under way or waiting.</summary>
     public bool IsBusy => _transfers.Count > 0 || _waiting.Count > 0;
@@ -77,6 +78,11 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     /// </summary>
     public void Pump(long nowMs)
     {
+        // The worker may have written or checked a large file meanwhile. That time doesn't count against the followers.
+        long awayMs = Math.Max(0, nowMs - _pumpedAtMs - PumpIntervalMs);
+        _pumpedAtMs = nowMs;
+        foreach (OutgoingTransfer transfer in _transfers)
+            transfer.ProgressAtMs = Math.Min(nowMs, transfer.ProgressAtMs + awayMs);
         _rate.BytesPerSecond = node.Options.Transport.SnapshotBytesPerSecond;
         PumpAll(toVoters: true, nowMs); // they get the rate first
         PumpAll(toVoters: false, nowMs);
@@ -86,7 +92,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
                 continue;
             Request next = _waiting[i];
             _waiting.RemoveAt(i--);
-            Start(next, nowMs);
+            Start(next);
         }
     }
 
@@ -110,8 +116,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
 
     private bool IsTurnOf(Request request, long nowMs)
     {
-        if (_refusals.TryGetValue((request.Client.Id, request.To), out (string, long AtMs) refused)
-            && nowMs - refused.AtMs < PauseAfterRefusalMs)
+        if (_refusals.TryGetValue((request.Client.Id, request.To), out (string, long UntilMs) refused) && nowMs < refused.UntilMs)
             return false;
 
         // The majority may need a voter, so it doesn't wait for slow learners.
@@ -123,11 +128,12 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
 
     private static bool IsVoter(ISnapshotClient client, RaftId member) => client.Status.Configuration.IsVoter(member);
 
-    private void Start(Request request, long nowMs)
+    private void Start(Request request)
     {
+        long beganMs = node.Clock.MonotonicMs;
         GroupStatus group = request.Client.Status;
         bool leads = group.Role == RaftRole.Leader;
-        if (!leads || FindWhole(request, nowMs) is not { } snapshot)
+        if (!leads || FindWhole(request, beganMs) is not { } snapshot)
         {
             // Only the shard knows whether a newer snapshot has replaced this one. The core will ask again in any case.
             if (leads)
@@ -136,9 +142,10 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             return;
         }
 
-        nowMs = node.Clock.MonotonicMs; // checking a large file takes long
+        long nowMs = node.Clock.MonotonicMs; // checking a large file takes long
         var transfer = new OutgoingTransfer(++_number, group.Term, request.Client, request.To, snapshot, files.OpenFile(snapshot))
         {
+            CheckMs = nowMs - beganMs,
             ProgressAtMs = nowMs,
             LoggedAtMs = nowMs,
         };
@@ -158,7 +165,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         catch (InvalidSnapshotException damaged)
         {
             log.Trouble(request.Client.Id, request.To, damaged.Message);
-            _refusals[(request.Client.Id, request.To)] = (damaged.Message, nowMs);
+            _refusals[(request.Client.Id, request.To)] = (damaged.Message, nowMs + PauseAfterRefusalMs);
             return null;
         }
     }
@@ -220,7 +227,9 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         (GroupId, RaftId) key = (transfer.Client.Id, transfer.To);
         if (!_refusals.TryGetValue(key, out (string Reason, long) last) || last.Reason != reason)
             log.Trouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
-        _refusals[key] = (reason, nowMs);
+
+        // Each offer reads the whole file first. One file may take a tenth of the worker's time.
+        _refusals[key] = (reason, nowMs + Math.Max(PauseAfterRefusalMs, 9 * transfer.CheckMs));
         End(transfer, arrived: false);
     }
 

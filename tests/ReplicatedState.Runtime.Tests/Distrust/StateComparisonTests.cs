@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -120,6 +121,24 @@ public sealed class StateComparisonTests : IDisposable
         cluster.Held.Release();
         cluster.RunUntil(() => call.IsComplete && order.Outcome is not null);
         Assert.Equal(AdministrationStatus.Done, order.Outcome!.Status);
+    }
+
+    [Fact]
+    public void A_hash_that_takes_long_is_ordered_once()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out _);
+        for (int i = 0; i < 2 * ApplyPace.ProbationCalls; i++)
+            Add(cluster);
+        cluster.RunFor(100);
+        ulong before = cluster.Leader.Inspect().LastIndex;
+        cluster.Held.Hold(name => name.StartsWith("apply", StringComparison.Ordinal));
+
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.CompareStates, group: TestCluster.Machine, timeoutMs: 60_000);
+        cluster.RunFor(100 * TestCluster.Raft.ElectionTimeoutMaxMs);
+        cluster.Held.Release();
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Equal((AdministrationStatus.Done, before + 1), (order.Outcome!.Status, cluster.Leader.Inspect().LastIndex));
     }
 
     private static void Add(TestCluster cluster)

@@ -1,4 +1,6 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Tests.Recovery;
@@ -48,6 +50,26 @@ public sealed class BusyTransferTests
 
         Assert.Contains(leader.Group()!.Peers, static peer => peer.State == ProgressState.Snapshot);
         Assert.InRange(leader.Transport.Frames - frames, Reads, 1.25 * Reads);
+    }
+
+    [Fact]
+    public void The_time_in_which_the_leader_writes_its_next_snapshot_does_not_end_a_transfer()
+    {
+        TestCluster cluster = Transferring(out TestNode straggler);
+        TestNode leader = cluster.Leader;
+        var observer = new TransferObserver(cluster);
+        cluster.Run(Add(0));
+        leader.OnOpeningFile = _ =>
+        {
+            leader.OnOpeningFile = null;
+            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + ((SnapshotSender.GiveUpAfterMs + 1000) * 1000L));
+        };
+
+        cluster.Await(leader.Administer(AdministrationAction.TakeSnapshot, group: TestCluster.Machine, timeoutMs: 60_000));
+        cluster.RunUntil(() => straggler.Group()!.SnapshotsInstalled > 0);
+
+        Assert.Null(leader.OnOpeningFile);
+        Assert.Single(observer.Seen.Select(static seen => seen.Message.Transfer).Distinct());
     }
 
     private static byte[] Add(int key) => Tally.Add($"{key % Keys,KeyBytes}", 1);

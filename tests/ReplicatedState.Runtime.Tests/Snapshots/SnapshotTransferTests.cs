@@ -331,6 +331,24 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void A_file_that_takes_long_to_check_is_offered_less_often_to_a_follower_that_refuses_it()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 1000 } };
+        (straggler.Space.Free, straggler.Space.Total) = (1500, 20_000);
+        var observer = new TransferObserver(cluster);
+        cluster.Leader.OnOpeningFile = path =>
+            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (path.Contains("snap", StringComparison.Ordinal) ? 2_000_000 : 0));
+        straggler.Start();
+
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Refused) == 1);
+        cluster.RunFor(15_000);
+        Assert.Equal(1, observer.Count(SnapshotMessageKind.Refused));
+
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Refused) == 2);
+    }
+
+    [Fact]
     public void A_transfer_keeps_to_its_rate_limit_and_affects_neither_commands_nor_leadership()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler, bytesPerSecond: 8_000);

@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Storage;

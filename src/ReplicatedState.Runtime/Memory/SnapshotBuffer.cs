@@ -1,6 +1,6 @@
 using System.Buffers;
 
-namespace ReplicatedState.Runtime.Snapshots;
+namespace ReplicatedState.Runtime.Memory;
 
 /// <summary>
 /// The memory into which a machine's state is written while the machine is paused. It consists of pooled pieces, so it grows without copies
