@@ -63,21 +63,29 @@ public sealed partial class RaftCore
 
     /// <summary>
     /// The best of the other voters that fulfil a condition: one whose log is up to date, and of those, the one with the highest priority.
+    /// Groups choose differently among equals, so that a node that stops doesn't give all its groups to one other.
     /// </summary>
     private Progress? BestVoter(Func<RaftCore, Progress, bool> condition)
     {
         Progress? best = null;
+        uint equals = 0;
         foreach (RaftId voter in Members.Voters)
         {
-            if (voter != _config.Self
-                && _progress.Find(voter) is { } peer
-                && condition(this, peer)
-                && (best is null || IsBetterTarget(peer, best)))
+            if (voter == _config.Self || _progress.Find(voter) is not { } peer || !condition(this, peer))
+                continue;
+            if (best is null || IsBetterTarget(peer, best))
+                (best, equals) = (peer, 1);
+            else if (!IsBetterTarget(best, peer) && ReplacesEqual(++equals))
                 best = peer;
         }
 
         return best;
     }
+
+    /// <summary>True for one in this many groups. Groups 0 and 1 choose alike, because they share messages under one leader.</summary>
+    /// <remarks>The id is hashed, because its remainders also divide the groups among a node's threads.</remarks>
+    private bool ReplacesEqual(uint equals) =>
+        _config.Group.Value > 1 && (unchecked(_config.Group.Value * 0x9E3779B1u) >> 16) % equals == 0;
 
     private bool IsBetterTarget(Progress a, Progress b)
     {

@@ -70,7 +70,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
-            Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} calls are under way on this node.");
+            Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} {NameOf(request.Kind)} are under way on this node.");
         else if (!replica.Parts.Incoming.TryAnswerAtOnce(request))
             Post(replica, request);
     }
@@ -119,6 +119,8 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
 
         return false;
     }
+
+    private static string NameOf(RequestKind kind) => kind == RequestKind.Watch ? "watches" : "calls";
 
     private void RefuseUnknown(NodeRequest request)
     {

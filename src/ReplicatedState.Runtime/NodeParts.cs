@@ -112,6 +112,7 @@ internal sealed class NodeParts
             Sender = sender,
             Handshake = handshake,
             Supervisor = queue,
+            EncodingNews = new EncodingNews(handshake, Peers, queue),
         };
         Shards = new ShardSet(forGroups, Groups, options.ShardCountFor(machines.Count), Node.Stop, closed);
         View.Changed += _ => queue.CheckNow();
@@ -214,8 +215,8 @@ internal sealed class NodeParts
         _services.Scheduler.Remove(_fetcher);
         foreach (Shard shard in Shards.All)
             _services.Scheduler.Remove(shard);
-        foreach (GroupReplica replica in Groups.All)
-            replica.CloseWorker(Node.StopSentence);
+        foreach (Shard shard in Shards.All)
+            shard.CloseWorkers(Node.StopSentence);
         Quietly("the snapshots", _snapshots.Close);
         Quietly("the log store", _store.Dispose);
         Quietly("the data directory", _directory.Dispose);

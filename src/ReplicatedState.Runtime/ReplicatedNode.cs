@@ -81,52 +81,13 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     public NodeFailure? Failure => _parts?.Node.Failure;
 
     /// <summary>The node's current status. Any thread.</summary>
-    public NodeStatus Status
-    {
-        get
-        {
-            if (_parts is not { } parts)
-                return new NodeStatus(_state, null, _options.ClusterLabel, null, [], [], 0, false, 0, 0);
-            NodeContext node = parts.Node;
-            var groups = new List<GroupStatus>();
-            GroupId[] stalled = [];
-            long tickedAtMs = node.Clock.MonotonicMs;
-            long stalledBeforeMs = tickedAtMs - _options.Raft.ElectionTimeoutMaxMs;
-            foreach (GroupReplica replica in parts.Groups.All)
-            {
-                groups.Add(replica.Status);
-                tickedAtMs = Math.Min(tickedAtMs, replica.Parts.Status.TickedAtMs);
-                if (replica.Parts.Status.TickedAtMs < stalledBeforeMs && groups[^1].Configuration.Voters.Length > 1)
-                    stalled = [.. stalled, replica.Id];
-            }
+    public NodeStatus Status => Describe(AllGroups, refreshes: true);
 
-            return new NodeStatus(
-                StateOf(node),
-                node.Identity,
-                _options.ClusterLabel,
-                node.Failure,
-                MemberStatuses.Of(parts),
-                groups,
-                parts.Admission.Calls,
-                parts.Space.IsLow,
-                parts.Storage.Syncs,
-                parts.Storage.Operations)
-            {
-                LowSpace = parts.Space.Refusal,
-                IsDrained = node.IsDrained,
-                WaitReason = parts.Supervisor.WaitReason,
-                UptimeMs = _services.Clock.MonotonicMs - _startedAtMs,
-                OpenResults = parts.Cursors.Count,
-                OpenResultBytes = parts.Cursors.Memory.Bytes,
-                MemoryBytes = parts.Memory.Bytes,
-                LowSpaceBytes = parts.Space.LowBytes,
-                PendingWrites = parts.Storage.Waiting,
-                DiskWaitMs = parts.Storage.WritingMs,
-                StalledMs = Math.Max(0, node.Clock.MonotonicMs - tickedAtMs - _options.Raft.TickMs),
-                StalledGroups = stalled,
-            };
-        }
-    }
+    /// <summary>
+    /// The status as the groups last published it, with their present roles, terms and leaders. It waits for no shard, so the node's
+    /// callbacks may read it.
+    /// </summary>
+    internal NodeStatus LastStatus => Describe(AllGroups, refreshes: false);
 
     /// <summary>Null before the node has started.</summary>
     internal Peers.ClientAddresses? ClientAddresses => _parts?.ClientAddresses;
@@ -308,6 +269,15 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         return formatted;
     }
 
+    private ReadOnlySpan<GroupReplica> AllGroups => _parts is { } parts ? parts.Groups.All : [];
+
+    /// <summary><see cref="LastStatus"/> with one group only, or with none if it doesn't run here.</summary>
+    internal NodeStatus LastStatusOf(GroupId group) => Describe(_parts?.Groups.Find(group) is { } one ? [one] : [], refreshes: false);
+
+    private NodeStatus Describe(ReadOnlySpan<GroupReplica> groups, bool refreshes) => _parts is { } parts
+        ? NodeStatuses.Of(parts, StateOf(parts.Node), _services.Clock.MonotonicMs - _startedAtMs, groups, refreshes)
+        : new NodeStatus(_state, null, _options.ClusterLabel, null, [], [], 0, false, 0, 0);
+
     private NodeState StateOf(NodeContext node)
     {
         NodeState state = _state;
@@ -325,7 +295,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         {
             foreach (GroupReplica replica in parts.Groups.All)
                 OnLeadershipChanged?.Invoke(
-                    replica.Status with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
+                    replica.LastStatus with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
         };
     }
 

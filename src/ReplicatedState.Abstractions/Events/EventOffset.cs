@@ -11,6 +11,9 @@ internal readonly record struct EventOffset(ulong Index, int Ordinal) : ICompara
     /// <inheritdoc/>
     public int CompareTo(EventOffset other) => Index != other.Index ? Index.CompareTo(other.Index) : Ordinal.CompareTo(other.Ordinal);
 
+    /// <summary>The compiler's version would print <see cref="Next"/> without end.</summary>
+    public override string ToString() => FormattableString.Invariant($"{Index}.{Ordinal}");
+
     public static bool operator <(EventOffset a, EventOffset b) => a.CompareTo(b) < 0;
 
     public static bool operator >(EventOffset a, EventOffset b) => a.CompareTo(b) > 0;

@@ -19,8 +19,8 @@ internal sealed class ClusterFeed : IHostedService
     private readonly ClusterReader _cluster;
     private readonly EventHistory _history;
     private readonly Lock _gate = new();
-    private readonly List<Channel<LeadershipInfo>> _ofLeadership = [];
-    private readonly List<Channel<IReadOnlyList<NodeInfo>>> _ofMembers = [];
+    private readonly List<Reader<LeadershipInfo>> _ofLeadership = [];
+    private readonly List<Reader<IReadOnlyList<NodeInfo>>> _ofMembers = [];
     private bool _wasStalled;
 
     public ClusterFeed(
@@ -34,12 +34,12 @@ internal sealed class ClusterFeed : IHostedService
     {
         _cluster = cluster;
         _history = history;
-        node.OnLeadershipChanged = group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.Status, group));
-        node.OnLeadershipChanged += _ => events.OnChanged(() => node.Status);
+        node.OnLeadershipChanged = group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
+        node.OnLeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
         node.OnRecordsChanged = () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
-        node.OnRecordsChanged += () => events.OnChanged(() => node.Status);
+        node.OnRecordsChanged += () => events.OnChanged(() => node.LastStatus);
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
-        health.Checking += () => events.CheckConnections(() => node.Status);
+        health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);
         node.OnReplicaChanged = change => events.OnReplicaChanged(configuration.NodeName, change);
         lifetime.ApplicationStarted.Register(() => events.Emit(ConsensusEventKind.NodeStarted, configuration.NodeName));
@@ -62,8 +62,8 @@ internal sealed class ClusterFeed : IHostedService
     {
         string name = group ?? _cluster.MainGroup;
         LeadershipInfo? last = null;
-        await foreach (LeadershipInfo next in ReadAsync(_ofLeadership, () => _cluster.Leadership(group), cancellationToken)
-            .ConfigureAwait(false))
+        await foreach (LeadershipInfo next in ReadAsync(
+            _ofLeadership, () => _cluster.Leadership(group), change => change.Group == name, cancellationToken).ConfigureAwait(false))
         {
             // The reader may see a stall that ends before the next health check, and has to learn of that end too.
             if (next is { CurrentRole: "leader", IsLeader: false })
@@ -72,7 +72,7 @@ internal sealed class ClusterFeed : IHostedService
                     _wasStalled = true;
             }
 
-            if (last is not null && (next.Group != name || IsSame(last, next)))
+            if (last is not null && IsSame(last, next))
                 continue;
             yield return last = next;
         }
@@ -82,8 +82,8 @@ internal sealed class ClusterFeed : IHostedService
     public async IAsyncEnumerable<IReadOnlyList<NodeInfo>> MembersAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         string? last = null;
-        await foreach (IReadOnlyList<NodeInfo> next in ReadAsync(_ofMembers, () => _cluster.Describe(null).Nodes, cancellationToken)
-            .ConfigureAwait(false))
+        await foreach (IReadOnlyList<NodeInfo> next in ReadAsync(
+            _ofMembers, () => _cluster.Describe(null).Nodes, static _ => true, cancellationToken).ConfigureAwait(false))
         {
             string members = string.Join(' ', next.Select(static member =>
                 $"{member.Id}={member.Address}:{member.Port}{(member.Role == "learner" ? "?" : "")}"));
@@ -106,7 +106,7 @@ internal sealed class ClusterFeed : IHostedService
     {
         lock (_gate)
         {
-            NodeStatus status = node.Status;
+            NodeStatus status = node.LastStatus;
             if (status.StalledGroups.Count == 0 && !_wasStalled)
                 return;
             _wasStalled = status.StalledGroups.Count > 0;
@@ -115,31 +115,32 @@ internal sealed class ClusterFeed : IHostedService
         }
     }
 
-    private void Tell<T>(List<Channel<T>> readers, Func<T> describe)
+    private void Tell<T>(List<Reader<T>> readers, Func<T> describe)
     {
         lock (_gate)
         {
             if (readers.Count == 0)
                 return;
             T change = describe();
-            foreach (Channel<T> reader in readers)
-                reader.Writer.TryWrite(change);
+            foreach (Reader<T> reader in readers.Where(reader => reader.Wants(change)))
+                reader.Queue.TryWrite(change);
         }
     }
 
     /// <summary>Reads the present state after the reader was added, so that no change is missed in between.</summary>
     private async IAsyncEnumerable<T> ReadAsync<T>(
-        List<Channel<T>> readers, Func<T> present, [EnumeratorCancellation] CancellationToken cancellationToken)
+        List<Reader<T>> readers, Func<T> present, Predicate<T> wants, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var channel = Channel.CreateBounded<T>(new BoundedChannelOptions(BehindMax)
         {
             FullMode = BoundedChannelFullMode.DropOldest,
             SingleReader = true,
         });
+        var reader = new Reader<T>(channel.Writer, wants);
         lock (_gate)
         {
             channel.Writer.TryWrite(present());
-            readers.Add(channel);
+            readers.Add(reader);
         }
 
         try
@@ -150,7 +151,10 @@ internal sealed class ClusterFeed : IHostedService
         finally
         {
             lock (_gate)
-                readers.Remove(channel);
+                readers.Remove(reader);
         }
     }
+
+    /// <summary>Changes are filtered before they are queued, or those of other groups could push the wanted ones out.</summary>
+    private sealed record Reader<T>(ChannelWriter<T> Queue, Predicate<T> Wants);
 }

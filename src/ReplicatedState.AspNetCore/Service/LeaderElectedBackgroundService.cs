@@ -7,7 +7,8 @@ namespace ReplicatedState.AspNetCore;
 /// <summary>Work that runs on one node of the cluster only: on the leader. Register the derived class by <c>AddHostedService</c>.</summary>
 /// <remarks>
 /// The work begins when this node becomes the leader, and ends when it isn't the leader any more. When the application stops, the work ends
-/// before the node transfers its leadership.
+/// before the node transfers its leadership. <c>AddHostedService</c> keeps one service of a class: register one for each of several groups
+/// by <c>AddSingleton&lt;IHostedService&gt;</c>.
 /// <para>
 /// Leadership is a lease, and a lease can't promise that the work never runs twice: a process that was suspended, or whose clock stood
 /// still, continues for a moment although another node leads. An outside system has to refuse what comes late, and recognises it by the

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Snapshots;
 
@@ -7,6 +8,8 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed class GroupDirectory : ISnapshotClients
 {
     private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<uint, GroupReplica> _byId = [];
+    private readonly ConcurrentDictionary<string, GroupReplica> _byName = new(StringComparer.Ordinal);
     private GroupReplica[] _replicas = [];
 
     /// <summary>All groups, in the order of their ids.</summary>
@@ -16,27 +19,27 @@ internal sealed class GroupDirectory : ISnapshotClients
     public void Add(GroupReplica replica)
     {
         lock (_gate)
+        {
+            // A retired group of the same name may still be here, or open late on another shard.
+            _byName.AddOrUpdate(replica.Description.Name, replica, (_, other) => other.Id > replica.Id ? other : replica);
+            _byId[replica.Id.Value] = replica;
             Volatile.Write(ref _replicas, [.. _replicas.Append(replica).OrderBy(static group => group.Id)]);
+        }
     }
 
     /// <summary>Removes a group that was retired.</summary>
     public void Remove(GroupReplica replica)
     {
         lock (_gate)
+        {
             Volatile.Write(ref _replicas, [.. _replicas.Where(group => group != replica)]);
+            _byId.TryRemove(replica.Id.Value, out _);
+            _byName.TryRemove(KeyValuePair.Create(replica.Description.Name, replica));
+        }
     }
 
     /// <summary>The group with an id; null if it doesn't run here (yet).</summary>
-    public GroupReplica? Find(GroupId id)
-    {
-        foreach (GroupReplica replica in All)
-        {
-            if (replica.Id == id)
-                return replica;
-        }
-
-        return null;
-    }
+    public GroupReplica? Find(GroupId id) => _byId.TryGetValue(id.Value, out GroupReplica? replica) ? replica : null;
 
     /// <inheritdoc/>
     public ISnapshotClient? FindClient(GroupId group) => Find(group)?.Mail;
@@ -46,23 +49,13 @@ internal sealed class GroupDirectory : ISnapshotClients
     /// </summary>
     public GroupReplica? Find(string? machine)
     {
-        GroupReplica? only = null;
-        foreach (GroupReplica replica in All)
+        if (machine is not null)
+            return _byName.TryGetValue(machine, out GroupReplica? named) ? named : null;
+        return All switch
         {
-            if (machine is null)
-            {
-                if (replica.Id == GroupId.System)
-                    continue;
-                if (only is not null)
-                    return null;
-                only = replica;
-            }
-            else if (replica.Description.Name == machine)
-            {
-                return replica;
-            }
-        }
-
-        return only;
+            [var only] when only.Id != GroupId.System => only,
+            [var system, var only] when system.Id == GroupId.System => only,
+            _ => null,
+        };
     }
 }

@@ -16,9 +16,6 @@ internal sealed class GroupLog : ILogReader
     /// <summary>Unapplied entries are read again soon, so this many times more of them stay. The byte limit holds for all.</summary>
     private const int UnappliedTimesMax = 8;
 
-    /// <summary>The byte limit for entries that were applied an interval ago. Only a member that was away still needs them.</summary>
-    private const long OldBytesMax = 1024 * 1024;
-
     private readonly GroupId _group;
     private readonly ILogStore _store;
     private readonly int _entriesMax;
@@ -150,7 +147,7 @@ internal sealed class GroupLog : ILogReader
         _fetched.Trim(FirstIndex, isTight);
     }
 
-    /// <summary>Marks old entries for <see cref="Trim"/>, so that a burst of large ones doesn't stay in memory.</summary>
+    /// <summary>Marks the entries that were applied an interval ago for <see cref="Trim"/>. Only a member that was away needs them.</summary>
     public void OnTick(ulong applied, long nowMs)
     {
         if (nowMs < _aging.NextMs)
@@ -169,7 +166,7 @@ internal sealed class GroupLog : ILogReader
 
     private bool IsOverLimit(ulong applied) =>
         _cachedBytes > _bytesMax
-        || (_cachedBytes > OldBytesMax && _cachedFirst <= _oldThrough)
+        || _cachedFirst <= _oldThrough
         || CachedEntries > (long)_entriesMax * (_cachedFirst > applied ? UnappliedTimesMax : 1);
 
     private void Append(in Entry entry)

@@ -64,7 +64,7 @@ internal sealed class GroupParts
         Queries = new Queries(node, group, Core, Machine, shard.Clock, Lease, Reads, Watches, services.Cursors, Completions);
 
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
-        Loans = new MachineLoans(node, services.Scheduler, group, Core, Machine, mail);
+        Loans = new MachineLoans(shard.Workers, group, Core, Machine, mail);
         Apply = new ApplyLoop(node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, boot.Applied);
         if (services.Machines.DefinitionOf(group.Machine) is { } definition)
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
@@ -97,7 +97,7 @@ internal sealed class GroupParts
             node, group, view, Core, Machine, own, Trust, sentences, Reports, services.Sender, witnesses, orders, applied, states);
         Incoming = new IncomingCalls(Core, Machine, Trust, Queries, Watches, Proposals, Completions);
         Encoding = new EncodingAgreement(
-            node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.Supervisor);
+            node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.EncodingNews);
 
         Compaction = new LogCompaction(node, group, Core, log, Reports, backlog, space, Storage);
         Capture = new SnapshotCapture(
@@ -142,7 +142,8 @@ internal sealed class GroupParts
         Succession = new Succession(node, view, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
-        Yielding = new Yielding(node, Core, Machine, versions, space, services.Peers, Succession, Loans, CommitWatch, CatchingUp);
+        Yielding = new Yielding(
+            node, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
@@ -167,7 +168,7 @@ internal sealed class GroupParts
             Elections,
             waiters,
             backlog);
-        Status = new PublishedStatus(report, Core, Completions.Statistics, shard.Turn, node);
+        Status = new PublishedStatus(report, Core, Completions.Statistics, shard, node);
     }
 
     public RaftCore Core { get; }

@@ -106,8 +106,8 @@ internal sealed class GroupReplica
         Parts.Yielding.Look(nowMs);
         Parts.Handover.Look(nowMs);
         Parts.CommitWatch.Look(nowMs);
-        Parts.Loans.LetIdleWorkerGo(nowMs);
         Parts.Log.OnTick(Parts.Machine.Applied, nowMs);
+        Parts.Payloads.OnTick(nowMs, _services.Memory.IsTight);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
         else if (Parts.CatchingUp.IsQuestionDue(nowMs))
@@ -173,8 +173,10 @@ internal sealed class GroupReplica
     {
         if (!Parts.Installation.TryRecord(snapshot))
             Parts.Capture.OnRecorded(snapshot);
-        else if (Parts.Installation.TryFinish())
-            Publish();
+        else
+            Parts.Installation.TryFinish();
+        Publish();
+        _services.Supervisor.CheckNow(); // a backup waits for the snapshots of all groups, one after another
     }
 
     /// <summary>The apply worker has finished a task.</summary>
@@ -225,6 +227,7 @@ internal sealed class GroupReplica
     /// <summary>Fails everything that waits, because the node stops or the group was retired.</summary>
     public void Abandon(string why)
     {
+        Parts.Incoming.EndWaits();
         Parts.Calls.Abandon(ReplyStatus.NodeStopped, why);
         Parts.Proposals.Refuse(ReplyStatus.NodeStopped, why);
         Parts.Operators.Abandon(why);

@@ -70,4 +70,6 @@ internal sealed record GroupServices
     public required Handshake Handshake { get; init; }
 
     public required SupervisorQueue Supervisor { get; init; }
+
+    public required EncodingNews EncodingNews { get; init; }
 }

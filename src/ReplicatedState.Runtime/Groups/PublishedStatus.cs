@@ -4,10 +4,8 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>A group's status for other threads. At rest it is written only when it is read, so that a tick allocates nothing.</summary>
-internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallStatistics calls, Lock turn, NodeContext node)
+internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallStatistics calls, Shard shard, NodeContext node)
 {
-    /// <summary>A reader waits no longer for a turn to end, because the status must be readable while a shard hangs.</summary>
-    private const int WaitMsMax = 5;
     private volatile GroupStatus? _last;
     private volatile bool _isOld;
     private volatile bool _isWanted;
@@ -26,7 +24,7 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
         if (!_isOld)
             return Last;
         _isWanted = true;
-        if (turn.IsHeldByCurrentThread || !turn.TryEnter(WaitMsMax))
+        if (!shard.TryEnterTurn())
             return Last;
         try
         {
@@ -34,7 +32,7 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
         }
         finally
         {
-            turn.Exit();
+            shard.Turn.Exit();
         }
     }
 

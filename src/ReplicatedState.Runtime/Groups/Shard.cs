@@ -18,6 +18,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     /// <summary>The limit of waiting frames, in bytes. Further frames are dropped, which Raft tolerates.</summary>
     private const long FrameBytesMax = 64 * 1024 * 1024;
 
+    /// <summary>Another thread waits no longer for a turn to end, because the status must be readable while a shard hangs.</summary>
+    private const int TurnWaitMsMax = 5;
+
     private readonly GroupServices _services;
     private readonly NodeContext _node;
     private readonly int _ordinal;
@@ -26,6 +29,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private readonly ShardGroups _groups;
     private readonly Lock _turn = new();
     private IWakeHandle? _wake;
+    private volatile bool _isTurnLong;
     private bool _leftWork;
     private long _frameBytes;
     private bool _wasCallAlone;
@@ -40,6 +44,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         Clock = new ShardClock(_node.Clock, _node.Options.Raft.TickMs);
         _groups = new ShardGroups(services, this, directory, handedOver);
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
+        Workers = new ApplyWorkers(_node, services.Scheduler);
     }
 
     /// <inheritdoc/>
@@ -59,6 +64,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>Collects the groups' messages of this turn.</summary>
     public ShardOutbox Outbox { get; }
+
+    /// <summary>The threads for long work on the groups' machines.</summary>
+    public ApplyWorkers Workers { get; }
 
     /// <summary>True if a group has posted mail to the storage thread in this turn.</summary>
     public bool HasPosted { get; set; }
@@ -139,6 +147,19 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         frame.Release();
     }
 
+    /// <summary>Takes <see cref="Turn"/> between two turns. A long turn is waited for only once, not once for each group.</summary>
+    public bool TryEnterTurn()
+    {
+        if (_turn.IsHeldByCurrentThread)
+            return false;
+        bool hasEntered = _turn.TryEnter(_isTurnLong ? 0 : TurnWaitMsMax);
+        _isTurnLong = !hasEntered;
+        return hasEntered;
+    }
+
+    /// <inheritdoc cref="ShardGroups.CloseWorkers"/>
+    public void CloseWorkers(string why) => _groups.CloseWorkers(why);
+
     /// <summary>Wakes the shard, to see that the node has stopped.</summary>
     public void Wake() => _wake?.Wake();
 
@@ -215,6 +236,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     private bool TurnOrFail(ReadOnlySpan<ShardMail> mails, bool isActorThread)
     {
+        _isTurnLong = false;
         try
         {
             bool hasMore = _groups.Turn(mails, isActorThread);

@@ -13,20 +13,26 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
     private readonly int _tickMs = services.Node.Options.Raft.TickMs;
     private readonly List<GroupReplica> _groups = [];
     private readonly List<GroupReplica> _touched = [];
+
+    /// <summary>Retired groups that still have a task for a worker.</summary>
+    private readonly List<GroupReplica> _ending = [];
+
     private long _nextTickMs = services.Node.Clock.MonotonicMs + services.Node.Options.Raft.TickMs;
+    private ClockReading _now;
     private long _ticks;
     private long _handOverUntilMs = long.MaxValue;
 
-    /// <summary>When a turn is due without mail. One timer serves all groups, and a shard without groups has none.</summary>
-    public long NextTurnMs =>
-        _groups.Count == 0 && _handOverUntilMs == long.MaxValue ? long.MaxValue : Math.Min(_nextTickMs, shard.Outbox.DueMs);
+    /// <summary>When a turn is due without mail. One timer serves all groups, and an empty shard has none.</summary>
+    public long NextTurnMs => _groups.Count == 0 && shard.Workers.Count == 0 && _handOverUntilMs == long.MaxValue
+        ? long.MaxValue
+        : Math.Min(_nextTickMs, shard.Outbox.DueMs);
 
     /// <summary>Handles mail, and returns whether work is left.</summary>
     public bool Turn(ReadOnlySpan<ShardMail> mails, bool isActorThread)
     {
         // The clock is read after the mail was drained: a lease has to count from a time at which the handled messages had arrived.
-        ClockReading now = shard.Clock.Read();
-        foreach (GroupReplica group in _groups)
+        ClockReading now = _now = shard.Clock.Read();
+        foreach (GroupReplica group in _touched)
             group.Parts.Core.Clock = now;
         HandleAll(mails, now);
         if (isActorThread)
@@ -61,6 +67,14 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             group.Abandon(why);
     }
 
+    /// <summary>Stops the workers and fails their unfinished tasks. Called when the node has stopped and the shard has ended.</summary>
+    public void CloseWorkers(string why)
+    {
+        shard.Workers.Close();
+        foreach (GroupReplica group in _groups.Concat(_ending))
+            group.CloseWorker(why);
+    }
+
     private void HandleAll(ReadOnlySpan<ShardMail> mails, in ClockReading now)
     {
         int taken = 0;
@@ -83,7 +97,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         if (mail.Replica is { IsEnded: true } ended)
         {
             MailDelivery.Refuse(mail, EndSentence(ended));
-            if (mail.Kind == ShardMailKind.TaskDone)
+            if (mail.Kind == ShardMailKind.TaskDone && _ending.Remove(ended))
                 ended.CloseWorker(EndSentence(ended));
             return;
         }
@@ -107,8 +121,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
                 HandOver(nowMs);
                 break;
             default:
-                MailDelivery.Deliver(mail.Replica!, mail, nowMs);
                 Touch(mail.Replica!);
+                MailDelivery.Deliver(mail.Replica!, mail, nowMs);
                 break;
         }
     }
@@ -119,8 +133,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         {
             if (Find(message.Group) is not { } group)
                 continue;
-            group.Step(message);
             Touch(group);
+            group.Step(message);
         }
 
         shard.Release(frame); // the cores hold their own references to the entries that they took
@@ -133,8 +147,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             return;
         foreach (GroupReplica group in _groups)
         {
-            group.Parts.Core.OnClockStall(missedTicks);
             Touch(group);
+            group.Parts.Core.OnClockStall(missedTicks);
         }
     }
 
@@ -148,12 +162,13 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         bool sendsHeartbeats = ++_ticks % CoreSettings.HeartbeatTicks == 0;
         foreach (GroupReplica group in _groups)
         {
+            Touch(group);
             if (sendsHeartbeats)
                 group.Parts.Core.AlignHeartbeats();
             group.Tick(nowMs);
-            Touch(group);
         }
 
+        shard.Workers.OnTick(nowMs);
         if (_handOverUntilMs != long.MaxValue)
             HandOver(nowMs);
     }
@@ -169,8 +184,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         bool waits = false;
         foreach (GroupReplica group in _groups)
         {
-            waits |= group.Parts.Succession.Leave();
             Touch(group);
+            waits |= group.Parts.Succession.Leave();
         }
 
         if (waits && nowMs < _handOverUntilMs)
@@ -184,13 +199,13 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         if (Find(description.Id) is not null)
             return;
         GroupReplica opened = GroupOpening.Open(services, shard, description);
-        opened.Parts.Core.Clock = shard.Clock.Read();
+        Touch(opened);
+        opened.Parts.Core.Clock = shard.Clock.Read(); // opening may have taken long
         int at = _groups.FindIndex(group => group.Id > opened.Id);
         _groups.Insert(at < 0 ? _groups.Count : at, opened);
         directory.Add(opened);
         LeaderPairing.OnOpened(directory, opened);
         services.Node.Log.GroupStarted(opened.Id, description.Name, shard.Name, opened.Status.Applied);
-        Touch(opened);
 
         // A retirement that another shard applied meanwhile found no group to end.
         if (services.View.State.IsRetired(opened.Id))
@@ -205,16 +220,20 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         _touched.Remove(group);
         directory.Remove(group);
         services.Node.Log.GroupEnded(group.Id, group.Description.Name);
-        if (!group.Parts.Loans.IsBusy)
+        if (group.Parts.Loans.IsBusy)
+            _ending.Add(group);
+        else
             group.CloseWorker(EndSentence(group));
     }
 
     private static string EndSentence(GroupReplica group) => $"The machine '{group.Description.Name}' was retired.";
 
+    /// <summary>Comes before anything else that a group does in a turn. The other groups cost the turn nothing.</summary>
     private void Touch(GroupReplica group)
     {
         if (group.IsTouched)
             return;
+        group.Parts.Core.Clock = _now;
         group.IsTouched = true;
         _touched.Add(group);
     }

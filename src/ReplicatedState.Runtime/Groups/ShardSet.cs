@@ -63,9 +63,10 @@ internal sealed class ShardSet
                 Of(group.Id).Post(ShardMail.StartGroup(group));
         }
 
+        HashSet<GroupId> recorded = [.. cluster.Groups.Values.Select(static group => group.Id)];
         foreach (GroupReplica replica in _groups.All)
         {
-            if (cluster.IsRetired(replica.Id))
+            if (!recorded.Contains(replica.Id) && cluster.IsRetired(replica.Id))
                 replica.Shard.Post(ShardMail.EndGroup(replica));
         }
     }

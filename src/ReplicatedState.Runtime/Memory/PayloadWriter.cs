@@ -6,9 +6,11 @@ namespace ReplicatedState.Runtime.Memory;
 /// <remarks>The first slab is small, and each further one twice as large, so that a group with few commands holds little.</remarks>
 internal sealed class PayloadWriter(SlabPool pool, int slabBytesMax)
 {
-    private int _slabBytes = Math.Min(1024, slabBytesMax);
+    private const int FirstSlabBytes = 1024;
+    private int _slabBytes = Math.Min(FirstSlabBytes, slabBytesMax);
     private PayloadSlab? _slab;
     private int _used;
+    private long? _idleSinceMs;
 
     /// <summary>
     /// Reserves room for one payload. The caller fills the span, and releases the payload, which holds its own reference to the slab.
@@ -27,7 +29,17 @@ internal sealed class PayloadWriter(SlabPool pool, int slabBytesMax)
         var payload = new Payload(_slab, _used, length);
         payload.Retain();
         _used += length;
+        _idleSinceMs = null;
         return payload;
+    }
+
+    /// <summary>Releases an idle slab. It counts against the node's memory, and at the limit no command would replace it.</summary>
+    public void OnTick(long nowMs, bool isTight)
+    {
+        if (_slab is null || (!isTight && nowMs - (_idleSinceMs ??= nowMs) < MemoryBudget.TrimIntervalMs))
+            return;
+        Close();
+        _slabBytes = Math.Min(FirstSlabBytes, slabBytesMax);
     }
 
     /// <summary>Releases the slab that is being filled.</summary>

@@ -8,7 +8,11 @@ internal sealed class MachineCatalog(IReadOnlyList<MachineRegistration> registra
     private static readonly StateMachineDefinition SystemDefinition = StateMachineDefinition.Of<SystemMachine>();
 
     /// <summary>An array, because every command looks its machine up, and the list's enumerator would be an allocation.</summary>
-    private readonly StateMachineDefinition[] _definitions = [.. registrations.Select(static machine => machine.Definition)];
+    private readonly StateMachineDefinition[] _definitions =
+        [.. registrations.Select(static machine => machine.Definition).DistinctBy(static machine => machine.Manifest.Name)];
+
+    /// <summary>The application's machines, each once, however many instances it has.</summary>
+    public IReadOnlyList<StateMachineDefinition> Definitions => _definitions;
 
     /// <summary>The application's machine instances.</summary>
     public IReadOnlyList<MachineRegistration> Registrations => registrations;

@@ -68,7 +68,10 @@ public sealed record NodeOptions
     /// <summary>Whether the node would have one shard even with many machines.</summary>
     internal bool HasFewCores => ShardCountFor(int.MaxValue) == 1;
 
-    /// <summary>The most client calls that this node handles at once; further calls are refused as overloaded. Default: 16,384.</summary>
+    /// <summary>
+    /// The most client calls that this node handles at once; further calls are refused as overloaded. As many watches may wait besides.
+    /// Default: 16,384.
+    /// </summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 
     /// <summary>

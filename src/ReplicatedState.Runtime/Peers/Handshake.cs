@@ -50,7 +50,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             FrameHeader.VersionMin,
             (byte)node.Options.KnownBehaviorLevel,
             _peerNames,
-            [.. machines.Registrations.Select(machine => Describe(machine.Definition.Manifest))],
+            [.. machines.Definitions.Select(machine => Describe(machine.Manifest))],
             refusal)
         {
             MessageBytesMax = node.Options.Transport.MaxMessageSize,

@@ -3,20 +3,22 @@ using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Wire;
 
-/// <summary>
-/// The entries of one received frame. Their payloads are copied once, from the transport's memory into a slab that they share.
-/// </summary>
+/// <summary>The entries of one received frame. Their payloads are copied once, from the transport's memory into slabs.</summary>
+/// <remarks>Each message has its own slab. In a shared one, a quiet group's small entry would keep another group's large ones.</remarks>
 internal sealed class InboundEntries(SlabPool pool)
 {
     private const int KeptMax = 4096;
+    private readonly List<PayloadSlab> _slabs = [];
     private Entry[] _entries = new Entry[64];
     private int _used;
-    private PayloadSlab? _slab;
     private int _slabUsed;
 
-    /// <summary>Space for some entries; valid until <see cref="Clear"/>.</summary>
-    public Memory<Entry> Rent(int count)
+    /// <summary>Space for a message's entries and their payloads; valid until <see cref="Clear"/>.</summary>
+    public Memory<Entry> Rent(int count, int payloadBytes)
     {
+        if (payloadBytes > 0)
+            _slabs.Add(pool.Rent(payloadBytes));
+        _slabUsed = 0;
         if (_entries.Length - _used < count)
         {
             // Earlier slices stay valid, because they refer to the old array.
@@ -34,10 +36,9 @@ internal sealed class InboundEntries(SlabPool pool)
     {
         if (length == 0)
             return Payload.Empty;
-        // The rest of the frame is at least as long as all payloads to come.
-        _slab ??= pool.Rent((int)Math.Min(int.MaxValue, reader.Remaining));
-        reader.CopyTo(_slab.Bytes.AsSpan(_slabUsed, length));
-        var payload = new Payload(_slab, _slabUsed, length);
+        PayloadSlab slab = _slabs[^1];
+        reader.CopyTo(slab.Bytes.AsSpan(_slabUsed, length));
+        var payload = new Payload(slab, _slabUsed, length);
         _slabUsed += length;
         return payload;
     }
@@ -50,8 +51,8 @@ internal sealed class InboundEntries(SlabPool pool)
         else
             Array.Clear(_entries, 0, _used);
         _used = 0;
-        _slab?.Release();
-        _slab = null;
-        _slabUsed = 0;
+        foreach (PayloadSlab slab in _slabs)
+            slab.Release();
+        _slabs.Clear();
     }
 }

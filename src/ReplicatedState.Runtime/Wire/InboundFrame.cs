@@ -15,7 +15,7 @@ internal sealed class InboundFrame(InboundFramePool pool, SlabPool slabs)
     private int _count;
     private int _holders;
 
-    /// <summary>The size of the received frame, which is also the memory that it may occupy.</summary>
+    /// <summary>The size of the received frame, which is about the memory that it occupies.</summary>
     public long Bytes { get; private set; }
 
     /// <summary>The messages, of any groups.</summary>

@@ -190,7 +190,7 @@ internal static class MessageCodec
         long logTime = reader.SignedVarint();
         if (index == 0 || index > ulong.MaxValue - (ulong)count)
             throw new WireFormatException($"No entry has the index {index}.");
-        Memory<Entry> memory = entries.Rent(count);
+        Memory<Entry> memory = entries.Rent(count, PayloadBytesOf(reader, count));
         Span<Entry> room = memory.Span;
         for (int at = 0; at < count; at++)
         {
@@ -204,6 +204,23 @@ internal static class MessageCodec
         }
 
         return memory;
+    }
+
+    /// <summary>Reads ahead, in a copy of the reader.</summary>
+    private static int PayloadBytesOf(WireReader ahead, int count)
+    {
+        int bytes = 0;
+        for (int at = 0; at < count; at++)
+        {
+            ahead.Byte();
+            ahead.Varint();
+            ahead.Varint();
+            int length = ahead.Length(int.MaxValue - bytes, "The length of a payload");
+            ahead.Skip(length);
+            bytes += length;
+        }
+
+        return bytes;
     }
 
     /// <summary>

@@ -72,6 +72,9 @@ internal ref struct WireReader(in ReadOnlySequence<byte> bytes)
         _reader.Advance(into.Length);
     }
 
+    /// <summary>Passes bytes that <see cref="Length"/> has announced.</summary>
+    public void Skip(int length) => _reader.Advance(length);
+
     public byte[] Bytes(int max, string what)
     {
         int length = Length(max, what);

@@ -80,6 +80,29 @@ public sealed class ConsensusServiceTests
     }
 
     [Fact]
+    public async Task A_slow_watcher_misses_no_change_because_of_other_groups()
+    {
+        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        string leader = await cluster.LeaderAsync();
+        ReplicatedNode node = cluster.Get<ReplicatedNode>(leader);
+        using var patience = new CancellationTokenSource(Eventually.Patience);
+        await using IAsyncEnumerator<LeadershipInfo> leadership =
+            cluster.Get<IConsensusService>(leader).WatchLeadershipAsync(patience.Token).GetAsyncEnumerator();
+        Assert.True(await leadership.MoveNextAsync());
+        GroupStatus watched = node.Status.Groups.Single(group => group.Name == leadership.Current.Group);
+        GroupStatus other = node.Status.Groups.First(group => group.Name != watched.Name);
+
+        node.OnLeadershipChanged!(watched with { Term = 1000 });
+        for (int i = 0; i < 1000; i++)
+            node.OnLeadershipChanged(other);
+        node.OnLeadershipChanged(watched with { Term = 1001 });
+        while (leadership.Current.Term < 1000)
+            Assert.True(await leadership.MoveNextAsync());
+
+        Assert.Equal(1000UL, leadership.Current.Term);
+    }
+
+    [Fact]
     public async Task Watchers_see_the_present_state_first_and_then_each_change()
     {
         await using ShopCluster cluster = await ShopCluster.FormAsync();

@@ -18,7 +18,7 @@ int nodes = int.Parse(args[3], CultureInfo.InvariantCulture);
 WebApplicationBuilder nodeBuilder = KvService.CreateBuilder();
 nodeBuilder.Logging.SetMinimumLevel(LogLevel.Warning);
 nodeBuilder.Configuration["consensus:peers"] = string.Join(',', Enumerable.Range(0, nodes).Select(i => $"n{i}=127.0.0.1:{raftPort + i}"));
-nodeBuilder.AddReplicatedState(consensus =>
+ReplicatedStateBuilder machines = nodeBuilder.AddReplicatedState(consensus =>
 {
     consensus.NodeId = $"n{index}";
     consensus.BindAddr = "127.0.0.1";
@@ -26,6 +26,8 @@ nodeBuilder.AddReplicatedState(consensus =>
     consensus.HttpPort = 0;
     consensus.Storage.Path = args[4];
 }).AddStateMachine<KeyValues>();
+for (int idle = 0; idle < nodeBuilder.Configuration.GetValue<int>("KV_IDLE_INSTANCES"); idle++)
+    machines.AddStateMachine<KeyValues>($"idle{idle}");
 WebApplication node = nodeBuilder.Build();
 node.MapReplicatedState();
 await node.StartAsync();

@@ -28,10 +28,26 @@ public sealed class BurstMemoryTests
 
         cluster.RunFor((2 * MemoryBudget.TrimIntervalMs) + 500);
 
-        Assert.InRange(leader.Running.Status.MemoryBytes, 0, 2 * Mebibyte);
+        Assert.Equal(0, leader.Running.Status.MemoryBytes);
         Assert.Equal(trims + 2, leader.Store.Trims);
         away.Start();
         cluster.RunUntil(() => away.Group()?.Applied == leader.Group()!.Applied);
+    }
+
+    [Fact]
+    public void The_slab_of_a_groups_last_command_does_not_keep_a_node_at_its_memory_limit()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        node.Running!.Adjust(node.Options with { Advanced = new() { MemoryBytesMax = 400_000 } });
+        TestCall large = node.Command(Tally.Add(new string('a', 300_000), 1));
+        cluster.RunUntil(() => large.IsComplete);
+        cluster.RunFor(TestCluster.Raft.HeartbeatIntervalMs);
+
+        TestCall next = node.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => next.IsComplete);
+
+        Assert.Equal((ReplyStatus.Ok, ReplyStatus.Ok), (large.Status, next.Status));
     }
 
     [Fact]

@@ -1,6 +1,8 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
@@ -43,6 +45,34 @@ public sealed class LaggingSuccessorTests
         target.Actors.Release();
         Transfer(cluster, target);
         Assert.True(target.Leads());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leader_that_reads_its_snapshot_yields_only_to_a_voter_that_has_the_state(bool allRestore)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.Run(Tally.Add("a", 1));
+        cluster.Nodes.ForEach(node => cluster.Snapshot(node));
+        TestNode restoring = cluster.Nodes.First(static node => !node.Leads());
+        foreach (TestNode node in allRestore ? cluster.Nodes : [restoring])
+        {
+            node.Kill();
+            node.Actors.Hold(static name => name == "apply 1");
+            node.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        GroupReplica leader = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
+        if (!restoring.Leads())
+            leader.Parts.Succession.TransferTo(restoring.Running!.Status.Identity!.RaftId, "it would have won an election");
+        cluster.RunUntil(() => restoring.Leads());
+        ulong term = restoring.Group()!.Term;
+
+        cluster.RunFor(3000);
+
+        Assert.Equal((allRestore, allRestore ? term : term + 1), (restoring.Leads(), cluster.Leader.Group()!.Term));
     }
 
     private static void Delay(TestCluster cluster, TestNode node)

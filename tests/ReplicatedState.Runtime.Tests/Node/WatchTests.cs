@@ -1,4 +1,5 @@
 using ReplicatedState.Events;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -41,6 +42,70 @@ public sealed class WatchTests
         cluster.RunUntil(() => watches.All(watch => watch.IsComplete), withinMs: 500);
         Assert.All(watches, watch => Assert.Equal([text + "0"], watch.Events.Texts));
     }
+
+    [Fact]
+    public void Many_watches_of_a_large_event_do_not_delay_a_watch_of_another_type()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        EventPosition now = Position(cluster, cluster.Leader.Group()!.Applied + 1);
+        TestCall[] many = [.. Enumerable.Range(0, 400).Select(_ => cluster.Leader.Watch(Tally.TextEvent, now))];
+        TestCall other = cluster.Leader.Watch(Tally.NumberEvent, now);
+        cluster.RunFor(200);
+
+        cluster.Leader.Command(Tally.Emit(new string('a', 100_000), texts: 1, numbers: 1));
+        cluster.RunUntil(() => other.IsComplete);
+
+        Assert.Contains(many, watch => !watch.IsComplete);
+    }
+
+    [Fact]
+    public void Waiting_watches_have_a_limit_of_their_own_and_leave_room_for_commands()
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { PendingRequestsMax = 4 };
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        EventPosition now = Position(cluster, node.Group()!.Applied + 1);
+        TestCall[] watches = [.. Enumerable.Range(0, 5).Select(_ => node.Watch(Tally.TextEvent, now))];
+
+        Assert.Equal((ReplyStatus.Overloaded, "4 watches are under way on this node."), (watches[4].Status, watches[4].Message));
+        Emit(cluster, "a");
+        cluster.RunUntil(() => watches.All(watch => watch.IsComplete), withinMs: 500);
+        Assert.All(watches[..4], watch => Assert.Equal(["a0"], watch.Events.Texts));
+    }
+
+    [Fact]
+    public void A_watch_that_finds_the_machine_busy_gets_an_event_that_the_waiting_ones_have_passed()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        ulong index = Emit(cluster, "old");
+        TestCall waiting = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index + 1));
+        cluster.RunFor(50);
+        GroupReplica group = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
+        using var held = new SemaphoreSlim(0);
+        using var done = new SemaphoreSlim(0);
+        var holder = new Thread(() =>
+        {
+            using MachineHold hold = group.Parts.Machine.TryHold();
+            held.Release();
+            done.Wait();
+        });
+        holder.Start();
+        held.Wait();
+
+        TestCall late = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index));
+        cluster.Scheduler.RunUntilIdle();
+        done.Release();
+        holder.Join();
+        cluster.RunUntil(() => late.IsComplete, withinMs: 500);
+
+        Assert.Equal(["old0"], late.Events.Texts);
+        Assert.False(waiting.IsComplete);
+    }
+
+    [Fact]
+    public void An_offset_can_be_printed() => Assert.Equal("7.2", new EventOffset(7, 2).ToString());
 
     [Fact]
     public void Earlier_events_are_returned_at_once()

@@ -35,6 +35,28 @@ public sealed class WireTests
         }, iter: 500);
 
     [Fact]
+    public void A_small_entry_does_not_keep_the_memory_of_another_message_of_its_frame()
+    {
+        var pool = new SlabPool(0);
+        InboundFrame decoded = new InboundFramePool(pool).Rent();
+        FrameHeader.Open(new ReadOnlySequence<byte>(Encode([Append(10), Append(200_000)])), FrameMax, out ReadOnlySequence<byte> body);
+        decoded.Decode(body, From, To);
+        decoded.SharedBy(1);
+
+        decoded.Messages[0].Entries.Span[0].Retain();
+        decoded.Release();
+
+        Assert.InRange(pool.RentedBytes, 10, 1024);
+
+        static Message Append(int bytes) => new()
+        {
+            Kind = MessageKind.Append,
+            Term = 1,
+            Entries = new[] { new Entry(1, 1, EntryKind.Command, 0, Payload.Of(new byte[bytes])) },
+        };
+    }
+
+    [Fact]
     public void Random_bytes_are_decoded_or_refused_with_a_typed_error_and_leak_no_memory() =>
         Messages.Array[1, 4].Select(Gen.Int[0, 1_000_000], Gen.Byte, Gen.Bool).Sample((messages, at, value, reseal) =>
         {

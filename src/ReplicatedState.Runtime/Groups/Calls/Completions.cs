@@ -28,7 +28,7 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
     {
         request.ArrivedUs = node.Clock.MonotonicUs;
         telemetry.Begin(request);
-        if (admission.TryEnter())
+        if (admission.TryEnter(request.Kind))
             return true;
         Count(request, new NodeReply { Status = ReplyStatus.Overloaded });
         return false;
@@ -39,7 +39,7 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
         request.ReleasePayload();
         if (request is not QueryBarrier)
         {
-            admission.Leave();
+            admission.Leave(request.Kind);
             Count(request, reply);
         }
 
@@ -80,9 +80,9 @@ internal sealed class Completions(GroupId group, NodeContext node, ClusterView v
     public void OutcomeUnknown(NodeRequest request, string message) => Refuse(request, ReplyStatus.OutcomeUnknown, message);
 
     /// <summary>Admits a query without a request. A refusal isn't counted, because the query is submitted then.</summary>
-    public bool TryAdmitOwn() => admission.TryEnter();
+    public bool TryAdmitOwn() => admission.TryEnter(RequestKind.Query);
 
-    public void ReleaseOwn() => admission.Leave();
+    public void ReleaseOwn() => admission.Leave(RequestKind.Query);
 
     /// <summary>Counts a query that has ended without a request.</summary>
     public void CountQuery(ReplyStatus status, long tookUs)

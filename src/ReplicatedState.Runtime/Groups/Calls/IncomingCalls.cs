@@ -52,6 +52,9 @@ internal sealed class IncomingCalls(
         return hasEnded;
     }
 
+    /// <summary>The group has ended. No further mail comes for it, so a late call has to wake the shard itself.</summary>
+    public void EndWaits() => _awaited = Awaited.Nothing;
+
     /// <summary>
     /// Answers or refuses a read for which nothing has to be waited for; false if the shard has to take the call. Any thread.
     /// </summary>

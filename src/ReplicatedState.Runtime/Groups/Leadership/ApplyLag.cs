@@ -24,7 +24,11 @@ internal sealed class ApplyLag(long graceMs)
     }
 
     /// <summary>Whether a member is known to keep up.</summary>
-    public bool KeepsUp(RaftId member) => _claimed.TryGetValue(member, out var claim) && Math.Max(claim.Last, claim.Before) >= _expected;
+    public bool KeepsUp(RaftId member) => HasApplied(member, _expected);
+
+    /// <summary>Whether a member is known to have applied an index.</summary>
+    public bool HasApplied(RaftId member, ulong index) =>
+        _claimed.TryGetValue(member, out var claim) && Math.Max(claim.Last, claim.Before) >= index;
 
     /// <summary>Whether a member is known to lag.</summary>
     public bool Lags(RaftId member) => _claimed.ContainsKey(member) && !KeepsUp(member);

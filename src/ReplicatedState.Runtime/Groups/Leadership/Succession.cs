@@ -111,6 +111,10 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     public void TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries, nowMs)), reason);
 
+    /// <summary>Transfers leadership to such a voter only if it has applied an index, so that leadership doesn't circle.</summary>
+    public void TransferToApplied(ulong index, string reason, long nowMs) =>
+        Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && _graveLag.HasApplied(voter, index)), reason);
+
     /// <summary>Whether a majority of the voters is up and takes entries, without this node.</summary>
     public bool OthersCanCommit(long nowMs)
     {

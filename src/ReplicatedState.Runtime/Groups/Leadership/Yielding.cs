@@ -6,8 +6,8 @@ using ReplicatedState.Runtime.Space;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Gives leadership up when this node can't serve the group: its disk stalls or is nearly full, its machine hangs, is halted or outdated,
-/// its thread pool starves, or it is drained. Takes it over from a leader whose release can't know that.
+/// Gives leadership up when this node can't serve the group: its disk stalls or is nearly full, its machine hangs, is halted, outdated or
+/// not restored yet, its thread pool starves, or it is drained. Takes it over from a leader whose release can't know that.
 /// </summary>
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
@@ -19,6 +19,7 @@ internal sealed class Yielding(
     PeerRegistry peers,
     Succession succession,
     MachineLoans loans,
+    SnapshotInstallation installation,
     CommitWatch commits,
     CatchingUp catchingUp)
 {
@@ -31,6 +32,7 @@ internal sealed class Yielding(
     private ulong _durable;
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
+    private long _nextWhileRestoringMs = long.MaxValue;
     private long _nextWithoutVersionMs;
     private long _nextWhereDrainedMs;
     private long _takeOverAtMs = long.MaxValue;
@@ -55,6 +57,8 @@ internal sealed class Yielding(
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
             succession.TransferToFit("its machine is halted", mustTakeEntries: false, nowMs);
+        if (IsDue(installation.Reading is not null, ref _nextWhileRestoringMs, nowMs))
+            succession.TransferToApplied(installation.Reading!.Value, "it is still reading its snapshot", nowMs);
     }
 
     /// <summary>Whether a reason has held on this leader for an election timeout, and once again after each further one.</summary>

@@ -40,6 +40,9 @@ internal sealed class SnapshotInstallation(
     /// <summary>Snapshots that were received from a leader and installed.</summary>
     public long Installed { get; private set; }
 
+    /// <summary>The index of the snapshot that is being read; null if there is none.</summary>
+    public ulong? Reading => _install?.Meta.Index;
+
     /// <summary>Reads the state that the disk has from an earlier run.</summary>
     public void Open(SnapshotMeta snapshot) => Begin(new Install(RaftId.None, snapshot) { IsDurable = true }, received: null);
 

@@ -3,7 +3,6 @@ using ReplicatedState.Runtime.Encodings;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
-using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -22,7 +21,7 @@ internal sealed class EncodingAgreement(
     StateMachineManifest? manifest,
     PeerRegistry peers,
     Handshake handshake,
-    SupervisorQueue supervisor)
+    EncodingNews news)
 {
     private MachineVersion _own;
     private (int Heard, RaftId Leader, Configuration? Members, ulong Connected) _judgedBy;
@@ -42,7 +41,7 @@ internal sealed class EncodingAgreement(
             return;
         uint oldest = view.State.Groups.Values.Where(other => other.Machine == group.Machine).Append(group).Min(static one => one.Id.Value);
         if (handshake.Encodings.ForgetRetired(manifest.Name, oldest))
-            Tell();
+            news.Tell();
         if (handshake.Encodings.WhyMisread(manifest) is { } misread)
         {
             // No other member can change this result, so none is asked.
@@ -112,23 +111,6 @@ internal sealed class EncodingAgreement(
         return connected;
     }
 
-    /// <summary>
-    /// Saves whether the encoding is established here, and sends the other nodes a new greeting, because they would otherwise rely on the
-    /// first one. Earlier releases don't know greetings on an open stream and don't need them, so they get none.
-    /// </summary>
-    private void Tell() => supervisor.Post(() =>
-    {
-        handshake.Encodings.Save();
-        foreach (Peer peer in peers.All)
-        {
-            if (peer.Greeting?.Machines.Any(static machine => machine.EncodingHash != 0) != true)
-                continue;
-            FrameBuffer frame = FrameBuffer.Rent();
-            handshake.Own().Write(FrameKind.Hello, frame, peer.Id);
-            peer.TrySend(Lane.Control, frame);
-        }
-    });
-
     private void Halt((RaftId Node, MachineVersion Machine) other)
     {
         string name = view.NameOf(other.Node);
@@ -144,7 +126,7 @@ internal sealed class EncodingAgreement(
             // This node must not vouch for its encoding again, least of all after a restart in which it is heard first.
             _own = _own with { IsEstablished = false };
             handshake.Encodings.Forget(_own.Name);
-            Tell();
+            news.Tell();
         }
 
         machine.Differ(sentence);
@@ -158,7 +140,7 @@ internal sealed class EncodingAgreement(
         {
             _own = _own with { IsEstablished = true };
             handshake.Encodings.Learn(manifest!, group.Id);
-            Tell();
+            news.Tell();
         }
 
         machine.Differ(null);

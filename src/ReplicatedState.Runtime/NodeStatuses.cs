@@ -1,0 +1,57 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.Runtime;
+
+/// <summary>Describes a node that has started. Any thread.</summary>
+internal static class NodeStatuses
+{
+    /// <summary>The node's status, with some of its groups.</summary>
+    /// <param name="parts">The node.</param>
+    /// <param name="state">Its state.</param>
+    /// <param name="uptimeMs">The time since its start.</param>
+    /// <param name="replicas">The groups to describe.</param>
+    /// <param name="refreshes">Whether their statuses are brought up to date, which waits for their shards.</param>
+    public static NodeStatus Of(NodeParts parts, NodeState state, long uptimeMs, ReadOnlySpan<GroupReplica> replicas, bool refreshes)
+    {
+        NodeContext node = parts.Node;
+        var groups = new List<GroupStatus>(replicas.Length);
+        var stalled = new List<GroupId>();
+        long tickedAtMs = node.Clock.MonotonicMs;
+        long stalledBeforeMs = tickedAtMs - node.Options.Raft.ElectionTimeoutMaxMs;
+        foreach (GroupReplica replica in replicas)
+        {
+            groups.Add(refreshes ? replica.Status : replica.LastStatus);
+            tickedAtMs = Math.Min(tickedAtMs, replica.Parts.Status.TickedAtMs);
+            if (replica.Parts.Status.TickedAtMs < stalledBeforeMs && groups[^1].Configuration.Voters.Length > 1)
+                stalled.Add(replica.Id);
+        }
+
+        return new NodeStatus(
+            state,
+            node.Identity,
+            node.Options.ClusterLabel,
+            node.Failure,
+            MemberStatuses.Of(parts),
+            groups,
+            parts.Admission.Calls + parts.Admission.Watches,
+            parts.Space.IsLow,
+            parts.Storage.Syncs,
+            parts.Storage.Operations)
+        {
+            LowSpace = parts.Space.Refusal,
+            IsDrained = node.IsDrained,
+            WaitReason = parts.Supervisor.WaitReason,
+            UptimeMs = uptimeMs,
+            OpenResults = parts.Cursors.Count,
+            OpenResultBytes = parts.Cursors.Memory.Bytes,
+            MemoryBytes = parts.Memory.Bytes,
+            LowSpaceBytes = parts.Space.LowBytes,
+            PendingWrites = parts.Storage.Waiting,
+            DiskWaitMs = parts.Storage.WritingMs,
+            StalledMs = Math.Max(0, node.Clock.MonotonicMs - tickedAtMs - node.Options.Raft.TickMs),
+            StalledGroups = stalled,
+        };
+    }
+}
