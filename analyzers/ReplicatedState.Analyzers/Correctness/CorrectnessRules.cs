@@ -71,6 +71,14 @@ internal static class CorrectnessRules
         "'{0}' generates code at run time, which a native executable can't do; "
         + "write the members one by one, or use the resolver of the options that the formatter is given");
 
+    public static readonly DiagnosticDescriptor CacheRace = Create(
+        "RSM2011",
+        "Concurrent queries must not fill a cache without synchronization",
+        "The query changes '{0}' while other queries may use it; use a concurrent collection, lock the cache, "
+        + "or turn ConcurrentQueries off ({1})",
+        DiagnosticSeverity.Warning,
+        WellKnownDiagnosticTags.CompilationEnd);
+
     private static DiagnosticDescriptor Create(
         string id, string title, string message, DiagnosticSeverity severity = DiagnosticSeverity.Warning, params string[] tags) =>
         new(

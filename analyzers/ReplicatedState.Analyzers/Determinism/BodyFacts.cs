@@ -20,6 +20,9 @@ internal sealed class BodyFacts
     /// <summary>The places where it writes state, each with the member.</summary>
     public List<StateWrite> Writes { get; } = [];
 
+    /// <summary>The places where it changes a [Transient] member that concurrent queries may share.</summary>
+    public List<StateWrite> CacheWrites { get; } = [];
+
     /// <summary>Hazards that exist only if other code does certain things.</summary>
     public List<PossibleHazard> PossibleHazards { get; } = [];
 
@@ -58,5 +61,5 @@ internal sealed class BodyFacts
     }
 }
 
-/// <summary>A write to a [State] member.</summary>
+/// <summary>A write to a member of a machine.</summary>
 internal readonly record struct StateWrite(ISymbol Member, Location Location);

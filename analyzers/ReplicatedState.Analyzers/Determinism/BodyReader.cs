@@ -149,6 +149,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
 
         SortOrders.Inspect(operation, facts);
         StateWrites.Inspect(operation, body, facts);
+        CacheWrites.Inspect(operation, body, facts);
         OutsideObjects.Inspect(operation, facts);
         ReplacedComparer.Inspect(operation, body, facts);
         HiddenCollection.Inspect(operation, body, facts);

@@ -29,7 +29,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
     [
         .. DeterminismRules.All, CorrectnessRules.QueryWrites, CorrectnessRules.NestedCall, CorrectnessRules.Callback,
-        CorrectnessRules.KeptContext, CorrectnessRules.WaitingQuery
+        CorrectnessRules.KeptContext, CorrectnessRules.WaitingQuery, CorrectnessRules.CacheRace
     ];
 
     /// <inheritdoc/>
@@ -141,6 +141,9 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             context.CancellationToken.ThrowIfCancellationRequested();
             Report(reached.Facts.Writes, isCertain: true);
             Report(indirect.In(reached.Body), isCertain: false);
+            foreach (StateWrite write in reached.Facts.CacheWrites)
+                context.ReportDiagnostic(
+                    new Hazard(CorrectnessRules.CacheRace, write.Location, write.Member.Name, "").ToDiagnostic(reached.DescribeCallChain()));
 
             void Report(IEnumerable<StateWrite> writes, bool isCertain)
             {

@@ -25,8 +25,8 @@ internal static class StateWrites
             facts.Writes.Add(new StateWrite(member, operation.Syntax.GetLocation()));
     }
 
-    /// <summary>The [State] member that an operation changes, as a whole or in part.</summary>
-    public static ISymbol? MemberChangedBy(IOperation operation, Body body)
+    /// <summary>The [State] member, or that with another attribute, that an operation changes, as a whole or in part.</summary>
+    public static ISymbol? MemberChangedBy(IOperation operation, Body body, string attribute = KnownNames.StateAttribute)
     {
         IOperation? changed = operation switch
         {
@@ -38,7 +38,9 @@ internal static class StateWrites
         IOperation? holder = changed == operation
             ? (changed as IMemberReferenceOperation)?.Instance ?? (changed as IArrayElementReferenceOperation)?.ArrayReference
             : changed;
-        return changed is null || (holder is ILocalReferenceOperation local && body.HoldsCopy(local)) ? null : MemberOf(changed, body);
+        return changed is null || (holder is ILocalReferenceOperation local && body.HoldsCopy(local))
+            ? null
+            : MemberOf(changed, body, attribute);
     }
 
     /// <summary>Whether a reference is assigned, incremented, or passed by ref or out.</summary>
@@ -72,7 +74,7 @@ internal static class StateWrites
     /// <summary>
     /// The [State] member that contains the changed object, found through members, elements and variables; null if there is none.
     /// </summary>
-    public static ISymbol? MemberOf(IOperation? operation, Body body)
+    public static ISymbol? MemberOf(IOperation? operation, Body body, string attribute = KnownNames.StateAttribute)
     {
         bool isInElement = false; // a slice is a copy, but shares its elements
         for (int steps = 0; steps < 32; steps++)
@@ -80,7 +82,7 @@ internal static class StateWrites
             switch (Body.Unwrap(operation))
             {
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
-                    if (member.Member.HasAttribute(KnownNames.StateAttribute))
+                    if (member.Member.HasAttribute(attribute))
                         return member.Member;
                     (operation, isInElement) = (member.Instance, true);
                     break;

@@ -36,6 +36,8 @@ internal static class ManifestEmitter
                     ",",
                     " =");
             EmitShapes(code, new EncodingShapes(machine));
+            if (machine.ConcurrentQueries)
+                code.Line("    ConcurrentQueries = true,");
             code.Line("};");
 
             code.BeginContractMember();

@@ -36,5 +36,8 @@ internal sealed record MachineModel(
     /// <summary>The ids of warnings that emitted code would cause because of the types and members that the machine uses.</summary>
     public EquatableArray<string> CustomWarnings { get; init; }
 
+    /// <summary>Whether the attribute allows queries to run at the same time.</summary>
+    public bool ConcurrentQueries { get; init; }
+
     public string HintName => Namespace.Length == 0 ? ClassName : $"{Namespace}.{ClassName}";
 }

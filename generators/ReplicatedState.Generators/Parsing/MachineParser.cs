@@ -55,6 +55,7 @@ internal static class MachineParser
             types.ToTable())
         {
             CustomWarnings = Parsing.CustomWarnings.Of(machine),
+            ConcurrentQueries = attribute.Named("ConcurrentQueries", false),
         };
         return model with { SchemaHash = MemberIdentity.SchemaHash(Describe(model)) };
     }

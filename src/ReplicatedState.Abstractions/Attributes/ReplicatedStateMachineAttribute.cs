@@ -11,4 +11,10 @@ public sealed class ReplicatedStateMachineAttribute(string name) : Attribute
 
     /// <summary>The version of the commands, parameters and state that this source declares; 1 or more. The default is 1.</summary>
     public int Version { get; set; } = 1;
+
+    /// <summary>
+    /// Whether queries may run beside each other and beside a snapshot, so that reads can use several cores. They never run beside a
+    /// command. Whatever they change, such as a <see cref="TransientAttribute"/> cache, must be safe for that. The default is false.
+    /// </summary>
+    public bool ConcurrentQueries { get; set; }
 }

@@ -9,7 +9,7 @@ namespace ReplicatedState;
 /// </summary>
 /// <remarks>
 /// Not thread-safe: the runtime calls it from one thread at a time, and never runs <see cref="Query"/> concurrently with
-/// <see cref="Apply"/>.
+/// <see cref="Apply"/>. With <see cref="StateMachineManifest.ConcurrentQueries"/>, a query may overlap with every call that only reads.
 /// </remarks>
 public interface IStateMachine
 {

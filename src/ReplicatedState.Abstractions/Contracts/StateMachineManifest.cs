@@ -32,6 +32,9 @@ public sealed record StateMachineManifest(
 
     /// <summary>The order of the members of each object, enumeration and union that logs and snapshots contain.</summary>
     public IReadOnlyList<ManifestOrder> Orders { get; init; } = [];
+
+    /// <summary>Whether queries may run at the same time. It concerns only this process, so no hash includes it.</summary>
+    public bool ConcurrentQueries { get; init; }
 }
 
 /// <summary>One command, query, event or state member of a machine.</summary>

@@ -9,9 +9,9 @@ namespace ReplicatedState.AspNetCore.Observability;
 /// <remarks>An instrument has at most two tags, always the same ones. A measurement of a known series allocates nothing.</remarks>
 internal sealed class MetricFamily(Instrument instrument)
 {
-    private readonly ConcurrentDictionary<(string?, string?), Series> _series = new();
+    private readonly ConcurrentDictionary<(string?, string?), MetricSeries> _series = new();
     private readonly double[] _bounds = [.. (instrument as Histogram<double>)?.Advice?.HistogramBucketBoundaries ?? []];
-    private Series? _recent;
+    private MetricSeries? _recent;
 
     public Instrument Instrument => instrument;
 
@@ -26,17 +26,14 @@ internal sealed class MetricFamily(Instrument instrument)
     {
         (string?, string?) key = (tags.Length > 0 ? (string?)tags[0].Value : null, tags.Length > 1 ? (string?)tags[1].Value : null);
         // Calls come in runs of one kind, and comparing two references costs less than hashing two strings.
-        Series? series = _recent;
+        MetricSeries? series = _recent;
         if (series is null || series.Key != key)
-            _recent = series = _series.GetValueOrDefault(key) ?? _series.GetOrAdd(key, new Series(key, LabelsOf(tags), _bounds.Length + 1));
+            _recent = series =
+                _series.GetValueOrDefault(key) ?? _series.GetOrAdd(key, new MetricSeries(key, LabelsOf(tags), _bounds.Length + 1));
         int bucket = 0;
         while (bucket < _bounds.Length && value > _bounds[bucket])
             bucket++;
-        lock (series.Gate)
-        {
-            series.Sum += value;
-            series.Counts[bucket]++;
-        }
+        series.Add(value, bucket);
     }
 
     public void Clear()
@@ -49,7 +46,7 @@ internal sealed class MetricFamily(Instrument instrument)
     {
         string name = $"{prefix}_{Name}";
         text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {instrument.Description}\n# TYPE {name} {Type}\n");
-        foreach (Series series in _series.Values.OrderBy(static series => series.Labels, StringComparer.Ordinal))
+        foreach (MetricSeries series in _series.Values.OrderBy(static series => series.Labels, StringComparer.Ordinal))
         {
             (double sum, long[] counts) = series.Read();
             if (instrument is not Histogram<double>)
@@ -85,23 +82,4 @@ internal sealed class MetricFamily(Instrument instrument)
 
     private static StringBuilder Escape(string? value) =>
         new StringBuilder(value).Replace(@"\", @"\\").Replace("\"", "\\\"").Replace("\n", @"\n");
-
-    private sealed class Series((string?, string?) key, string labels, int buckets)
-    {
-        public (string?, string?) Key => key;
-
-        public Lock Gate { get; } = new();
-
-        public string Labels => labels;
-
-        public long[] Counts { get; } = new long[buckets];
-
-        public double Sum { get; set; }
-
-        public (double Sum, long[] Counts) Read()
-        {
-            lock (Gate)
-                return (Sum, [.. Counts]);
-        }
-    }
 }

@@ -6,6 +6,10 @@ internal sealed class SeenHistory(SessionToken token)
     private readonly Lock _gate = new();
     private SessionToken _token = token;
 
+    // Copies for reading without the lock. The index is written first, so it is never of an earlier epoch than the one read before it.
+    private ulong _index = token.Index;
+    private uint _epoch = token.Epoch;
+
     /// <summary>The state that has been seen.</summary>
     public SessionToken Token
     {
@@ -22,10 +26,13 @@ internal sealed class SeenHistory(SessionToken token)
     /// </summary>
     public void Note(in EndpointReply reply)
     {
+        // Most queries see nothing new, and their threads needn't meet here.
+        if (reply.Epoch == Volatile.Read(ref _epoch) && reply.Index <= Volatile.Read(ref _index))
+            return;
         lock (_gate)
         {
             if (reply.Epoch > _token.Epoch || (reply.Epoch == _token.Epoch && reply.Index > _token.Index))
-                _token = new SessionToken(reply.Group, reply.Epoch, reply.Index);
+                Set(new SessionToken(reply.Group, reply.Epoch, reply.Index));
         }
     }
 
@@ -38,7 +45,14 @@ internal sealed class SeenHistory(SessionToken token)
         lock (_gate)
         {
             if (_token == refused)
-                _token = default;
+                Set(default);
         }
+    }
+
+    private void Set(SessionToken seen)
+    {
+        _token = seen;
+        Volatile.Write(ref _index, seen.Index);
+        Volatile.Write(ref _epoch, seen.Epoch);
     }
 }

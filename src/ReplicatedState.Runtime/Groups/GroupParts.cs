@@ -54,7 +54,9 @@ internal sealed class GroupParts
             Core, new EntryLatencies(services.Metrics, group.Name, view, node.Clock), new EntryTraces(node, Core, view, calls));
         Elections = new ElectionCount(us => services.Metrics.Election.Record(us, NodeMetrics.Group(group.Name)));
 
-        Completions = new Completions(group.Id, node, view, services.Admission, calls);
+        StateMachineDefinition? definition = services.Machines.DefinitionOf(group.Machine);
+        var statistics = new CallStatistics(isStriped: definition is { Manifest.ConcurrentQueries: true });
+        Completions = new Completions(group.Id, node, view, services.Admission, statistics, calls);
         var waiters = new ProposalWaiters(Completions);
         var pendingWatches = new PendingWatches(Completions);
         Reads = new PendingReads(node, group.Id, Completions);
@@ -66,7 +68,7 @@ internal sealed class GroupParts
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
         Loans = new MachineLoans(shard.Workers, group, Core, Machine, mail);
         Apply = new ApplyLoop(node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, boot.Applied);
-        if (services.Machines.DefinitionOf(group.Machine) is { } definition)
+        if (definition is not null)
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
@@ -164,11 +166,11 @@ internal sealed class GroupParts
             Comparison,
             Encoding,
             Time,
-            Completions.Statistics,
+            statistics,
             Elections,
             waiters,
             backlog);
-        Status = new PublishedStatus(report, Core, Completions.Statistics, shard, node);
+        Status = new PublishedStatus(report, Core, statistics, shard, node);
     }
 
     public RaftCore Core { get; }

@@ -43,6 +43,26 @@ public sealed class VersionActivationTests
     }
 
     [Fact]
+    public void A_quick_machine_is_migrated_off_the_shard()
+    {
+        TestCluster cluster = OldCluster();
+        foreach (TestNode node in cluster.Nodes)
+            Install<SecondWithMigration>(cluster, node);
+        Fill(cluster);
+        cluster.RunFor(1000);
+        TestNode slow = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        slow.Actors.Hold(static name => name == "apply 1");
+
+        cluster.Leader.Administer(AdministrationAction.ActivateVersion, version: 2);
+        cluster.RunUntil(() => cluster.Leader.Group()!.MachineVersion == 2);
+        cluster.RunFor(1000);
+
+        Assert.Equal(1, slow.Group()!.MachineVersion);
+        slow.Actors.Release();
+        cluster.RunUntil(() => slow.Group()!.MachineVersion == 2);
+    }
+
+    [Fact]
     public void Until_a_version_is_activated_every_node_can_be_rolled_back()
     {
         TestCluster cluster = OldCluster();

@@ -1,5 +1,6 @@
 using System.Buffers;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -69,20 +70,19 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public override void Run()
     {
         AnswerQueries();
+        if (_count == 0)
+            return;
         GatedMachine machine = Machine!;
         lock (machine.Gate)
         {
-            long began = clock.MonotonicUs;
-            long stretchBegan = began;
-            while (_applied.Count < _count && machine.Machine.Apply(_entries[_applied.Count]))
+            try
             {
-                _applied.Add(_entries[_applied.Count]);
-                long now = clock.MonotonicUs;
-                LongestUs = Math.Max(LongestUs, now - stretchBegan);
-                if (_applied.Count % ApplyLoop.StretchEntries == 0)
-                    stretchBegan = now;
-                if (now - began >= SliceUsMax || _applied.OrdersStateHash)
-                    break;
+                machine.TryBarQueries(Timeout.Infinite);
+                ApplySlice(machine.Machine);
+            }
+            finally
+            {
+                machine.AdmitQueries();
             }
         }
     }
@@ -167,6 +167,22 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         }
 
         Clear();
+    }
+
+    private void ApplySlice(GroupMachine machine)
+    {
+        long began = clock.MonotonicUs;
+        long stretchBegan = began;
+        while (_applied.Count < _count && machine.Apply(_entries[_applied.Count]))
+        {
+            _applied.Add(_entries[_applied.Count]);
+            long now = clock.MonotonicUs;
+            LongestUs = Math.Max(LongestUs, now - stretchBegan);
+            if (_applied.Count % ApplyLoop.StretchEntries == 0)
+                stretchBegan = now;
+            if (now - began >= SliceUsMax || _applied.OrdersStateHash)
+                break;
+        }
     }
 
     private void AnswerQueries()

@@ -61,7 +61,7 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>True while a snapshot is about to replace the state, so that nothing is applied to the old one.</summary>
     public bool IsSuspended { get; set; }
 
-    /// <summary>True if the last applied entry orders a hash of the state. Nothing further is applied before.</summary>
+    /// <summary>True if the last applied entry orders a hash of the state, before which nothing is applied. A hint elsewhere.</summary>
     public bool AwaitsStateHash { get; set; }
 
     /// <summary>How often the machine was lent to apply or answer.</summary>
@@ -131,41 +131,56 @@ internal sealed class ApplyLoop : IApplyObserver
         _node.Log.MachineHalted(cause, _group.Id, _group.Name, reason);
 
     /// <summary>
-    /// False if the worker has to continue: a stretch took long and there is more to apply, a query that needs it has become ready,
-    /// or a query on another thread holds the machine's lock.
+    /// False if the worker has to continue: a stretch took long and there is more to apply, a migration may be next, a query that needs it
+    /// has become ready, or a query on another thread holds the machine's lock.
     /// </summary>
     private bool TryRunHere()
     {
-        if (!_machine.Gate.TryEnter(GateWaitMsMax))
-        {
-            _pace.Count(0, GateWaitMsMax * 1000, _node.Clock.MonotonicUs);
-            return false;
-        }
-
+        GatedMachine owned = _machine.Owned;
+        if (!owned.Gate.TryEnter(GateWaitMsMax))
+            return CountVainWait();
         try
         {
-            return TryApplySlice() && !_reads.HasReadyForWorker(_machine.Applied) && TryAnswerReady();
+            return (!HasMore || TryApplyAlone(owned)) && !_reads.HasReadyForWorker(_machine.Applied) && TryAnswerReady();
         }
         finally
         {
-            _machine.Gate.Exit();
+            owned.Gate.Exit();
         }
+    }
+
+    private bool TryApplyAlone(GatedMachine owned)
+    {
+        try
+        {
+            return owned.TryBarQueries(GateWaitMsMax) ? TryApplySlice() : CountVainWait();
+        }
+        finally
+        {
+            owned.AdmitQueries();
+        }
+    }
+
+    /// <summary>A query on another thread is slow. Returns false, so that callers can return the result.</summary>
+    private bool CountVainWait()
+    {
+        _pace.Count(0, GateWaitMsMax * 1000, _node.Clock.MonotonicUs);
+        return false;
     }
 
     private bool TryApplySlice()
     {
-        if (!HasMore)
-            return true;
         AppliedRun run = default;
         long longest = 0;
+        bool mayMigrate = false;
         long began = _node.Clock.MonotonicUs;
-        for (long now = began; run.Count < SliceEntriesMax && HasMore && now - began < SliceUsMax;)
+        for (long now = began; run.Count < SliceEntriesMax && HasMore && !mayMigrate && now - began < SliceUsMax;)
         {
             int wanted = (int)Math.Min(StretchEntries, Through - _machine.Applied);
             int count = _log.Read(_machine.Applied + 1, _window.AsSpan(0, wanted), long.MaxValue);
             Invariant.Holds(count > 0, "committed entries can be read");
             long stretchBegan = now;
-            for (int i = 0; i < count && !AwaitsStateHash && _machine.Apply(_window[i]); i++)
+            for (int i = 0; i < count && !AwaitsStateHash && !(mayMigrate = MayMigrate(_window[i])) && _machine.Apply(_window[i]); i++)
             {
                 run.Add(_window[i]);
                 AwaitsStateHash = run.OrdersStateHash;
@@ -179,8 +194,11 @@ internal sealed class ApplyLoop : IApplyObserver
         _pace.Count(run.Count, longest, began);
         if (run.Count > 0)
             OnApplied(run);
-        return longest <= ApplyPace.StretchUsMax || !HasMore;
+        return (longest <= ApplyPace.StretchUsMax && !mayMigrate) || !HasMore;
     }
+
+    /// <summary>A migration copies the whole state twice, however quick the commands are.</summary>
+    private bool MayMigrate(in Entry entry) => entry.Kind == EntryKind.Version && _group.Id != GroupId.System;
 
     private void OnApplied(in AppliedRun run)
     {

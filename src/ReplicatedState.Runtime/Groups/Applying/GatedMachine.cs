@@ -9,9 +9,10 @@ internal sealed class GatedMachine(GroupMachine machine)
     /// <summary>Longer than a slice of quick calls takes.</summary>
     private const int WaitMsMax = 1;
 
+    private readonly ConcurrentQueries? _concurrent = machine.HasConcurrentQueries ? new() : null;
     private bool _isBusy;
 
-    /// <summary>Held during every access to the machine.</summary>
+    /// <summary>Held during every access to the machine, except by concurrent queries.</summary>
     public Lock Gate { get; } = new();
 
     /// <summary>The machine.</summary>
@@ -25,5 +26,20 @@ internal sealed class GatedMachine(GroupMachine machine)
         if (wasBusy == isHeld)
             _isBusy = !isHeld;
         return isHeld ? new MachineHold(Gate) : MachineHold.Busy;
+    }
+
+    /// <summary>As <see cref="TryHold"/>, but beside other queries if possible. The holder must not take the lock then.</summary>
+    public MachineHold TryHoldForQuery() => _concurrent is { } queries && queries.TryEnter() is { IsBusy: false } hold ? hold : TryHold();
+
+    /// <summary>Under the lock, before entries are applied: waits for concurrent queries. <see cref="AdmitQueries"/> must follow.</summary>
+    public bool TryBarQueries(int waitMs) => _concurrent?.TryBar(waitMs) ?? true;
+
+    /// <summary>The entries are applied.</summary>
+    public void AdmitQueries()
+    {
+        if (_concurrent is null)
+            return;
+        _isBusy = false; // no query would find that out, because they ask for the lock only while they are barred
+        _concurrent.Admit();
     }
 }

@@ -1,8 +1,4 @@
-using System.Buffers;
-using MessagePack;
 using ReplicatedState.Consensus;
-using ReplicatedState.Events;
-using ReplicatedState.Pages;
 using ReplicatedState.Runtime.Apply;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -15,7 +11,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// it and only knows the position at which it was lent. A replica whose binary lacks the machine still stores entries and votes; it applies
 /// nothing and reports why.
 /// </remarks>
-internal sealed class GroupMachineSlot
+internal sealed partial class GroupMachineSlot
 {
     private GatedMachine? _current;
     private string? _missing;
@@ -38,9 +34,6 @@ internal sealed class GroupMachineSlot
 
     /// <summary>The machine; null if there is none, and while it is lent.</summary>
     public GroupMachine? Machine => IsLent ? null : _current?.Machine;
-
-    /// <summary>The machine's lock. Only valid while the machine isn't lent.</summary>
-    public Lock Gate => Owned.Gate;
 
     /// <summary>The last applied index, as far as the shard knows.</summary>
     public ulong Applied => Machine?.AppliedIndex ?? _seen.Applied;
@@ -85,7 +78,8 @@ internal sealed class GroupMachineSlot
 
     private string? Missing => _unreadable ?? _missing;
 
-    private GatedMachine Owned
+    /// <summary>The machine with its lock. Only valid while the machine isn't lent.</summary>
+    public GatedMachine Owned
     {
         get
         {
@@ -160,147 +154,6 @@ internal sealed class GroupMachineSlot
         IsLent = false;
     }
 
-    /// <summary>Applies the next entry; false if the machine has halted. Call it under <see cref="Gate"/>.</summary>
+    /// <summary>Applies the next entry; false if the machine has halted. Call it under the machine's lock.</summary>
     public bool Apply(in Entry entry) => Owned.Machine.Apply(entry);
-
-    /// <summary>Keeps other threads from the machine, so that the members for any thread don't block. Any thread.</summary>
-    public MachineHold TryHold() => Readable is { } current ? current.TryHold() : default;
-
-    /// <summary>True if the machine is available and has applied this index. Any thread.</summary>
-    public bool HasApplied(ulong index)
-    {
-        if (index == 0)
-            return true;
-        if (Readable is not { } current)
-            return false;
-        lock (current.Gate)
-            return current.Machine.AppliedIndex >= index;
-    }
-
-    /// <summary>Answers a query from the current state. Any thread.</summary>
-    public ReplyStatus Query(
-        in ReadOnlySequence<byte> query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied)
-    {
-        if (Readable is not { } current)
-            return RefuseUnfilled(out code, out message, out applied);
-        lock (current.Gate)
-        {
-            // Checked under the lock: once the state is known to be wrong and the lock has been released, no query is answered.
-            if (Objection is { } objection)
-                return Refuse(objection, out code, out message, out applied);
-            applied = current.Machine.AppliedIndex;
-            return current.Machine.Query(query, body, out code, out message);
-        }
-    }
-
-    /// <summary>
-    /// The same with the result in pooled memory. Null, without waiting, if the machine is missing, busy, distrusted or behind the index.
-    /// </summary>
-    public ReplyStatus? TryQuery(
-        ReadOnlyMemory<byte> query, ulong index, out ReplyBuffer body, out string? code, out string? message, out ulong applied)
-    {
-        (body, code, message, applied) = (default, null, null, 0);
-        if (Readable is not { } current)
-            return null;
-        using MachineHold hold = current.TryHold();
-        if (hold.IsBusy || Objection is not null || current.Machine.AppliedIndex < index)
-            return null;
-        applied = current.Machine.AppliedIndex;
-        var reader = new MessagePackReader(query);
-        ReplyStatus status = current.Machine.Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
-        body = ReplyBuffer.Copy(answer);
-        return status;
-    }
-
-    /// <summary>Answers a query with a paged result from the current state. Any thread.</summary>
-    /// <param name="query">The query.</param>
-    /// <param name="pages">Receives the items.</param>
-    /// <param name="code">As for a query without pages.</param>
-    /// <param name="message">As for a query without pages.</param>
-    /// <param name="applied">As for a query without pages.</param>
-    /// <param name="distrusts">The value for <see cref="FlawSince"/>, to check the result for as long as it is used.</param>
-    public ReplyStatus QueryPages(
-        in ReadOnlySequence<byte> query, PageWriter pages, out string? code, out string? message, out ulong applied, out int distrusts)
-    {
-        distrusts = 0;
-        if (Readable is not { } current)
-            return RefuseUnfilled(out code, out message, out applied);
-        lock (current.Gate)
-        {
-            distrusts = Volatile.Read(ref _distrusts);
-            if (Objection is { } objection)
-                return Refuse(objection, out code, out message, out applied);
-            applied = current.Machine.AppliedIndex;
-            return current.Machine.QueryPages(query, pages, out code, out message);
-        }
-    }
-
-    /// <summary>Why a result that was taken from the state can't be trusted any more; null while it can. Any thread.</summary>
-    public string? FlawSince(int distrusts) => Volatile.Read(ref _distrusts) == distrusts
-        ? null
-        : Volatile.Read(ref _distrust)
-            ?? "The state that the result was taken from was found wrong, and has been replaced. Ask the query again.";
-
-    private ReplyStatus RefuseUnfilled(out string? code, out string? message, out ulong applied)
-    {
-        code = null;
-        applied = _seen.Applied;
-        message = _difference ?? Missing ?? WaitsFor;
-        return (_difference ?? Missing) is null ? ReplyStatus.NoLeader : ReplyStatus.MachineHalted;
-    }
-
-    /// <summary>Writes a page of events, if the machine still keeps all events from the requested position on. Any thread.</summary>
-    /// <param name="watch">Which events, and from which position on. From Now on there are none yet.</param>
-    /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
-    /// <param name="body">Receives the page.</param>
-    /// <param name="message">For every status but Ok: the message for the caller.</param>
-    /// <param name="oldest">For TooFarBehind: the first position from which on all events are kept.</param>
-    /// <param name="applied">The index that the machine has applied.</param>
-    /// <param name="isEmpty">Whether there is no such event.</param>
-    public ReplyStatus ReadEvents(
-        in EventRequest watch,
-        int replySizeMax,
-        IBufferWriter<byte> body,
-        out string? message,
-        out EventPosition oldest,
-        out ulong applied,
-        out bool isEmpty)
-    {
-        message = null;
-        oldest = default;
-        isEmpty = true;
-        if (Readable is not { } current)
-            return RefuseUnfilled(out _, out message, out applied);
-        lock (current.Gate)
-        {
-            GroupMachine machine = current.Machine;
-            applied = machine.AppliedIndex;
-            if ((Objection ?? machine.HaltReason) is { } reason)
-            {
-                message = reason;
-                return ReplyStatus.MachineHalted;
-            }
-
-            EventOffset from = watch.From.IsNow ? new EventOffset(applied + 1, 0) : watch.From.Offset;
-            if (from < machine.EventsFloor)
-            {
-                oldest = new EventPosition(0, 0, machine.EventsFloor);
-                message = $"The machine keeps its events from {oldest.Index}.{oldest.Ordinal} on, "
-                    + $"and the watch asks for those from {from.Index}.{from.Ordinal} on. Read the state anew, and watch from there.";
-                return ReplyStatus.TooFarBehind;
-            }
-
-            isEmpty = !machine.TryFindEvent(watch.EventId, ref from);
-            machine.WriteEvents(watch.EventId, from, body, replySizeMax);
-            return ReplyStatus.Ok;
-        }
-    }
-
-    private static ReplyStatus Refuse(string why, out string? code, out string? message, out ulong applied)
-    {
-        code = null;
-        message = why;
-        applied = 0;
-        return ReplyStatus.MachineHalted;
-    }
 }

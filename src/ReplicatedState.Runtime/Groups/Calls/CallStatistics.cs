@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -10,22 +11,23 @@ namespace ReplicatedState.Runtime.Groups;
 /// Calls that are passed on to the leader are counted there. Watches, pages and sessions are not counted: the first wait for events, the
 /// others belong to a call that is.
 /// </remarks>
-internal sealed class CallStatistics
+/// <param name="isStriped">Whether many cores count at the same time.</param>
+internal sealed class CallStatistics(bool isStriped = false)
 {
     private const int WindowMs = 60_000;
     private const int SampleMs = 1_000;
     private readonly Sample[] _samples = new Sample[(WindowMs / SampleMs) + 2];
+    private readonly StripedCounter _total = new(isStriped);
+    private readonly StripedCounter _latencyUs = new(isStriped);
     private int _oldest;
     private int _count;
-    private long _total;
     private long _failed;
-    private long _latencyUs;
 
     /// <summary>The summed durations of all counted calls, in microseconds.</summary>
-    public long DurationUs => Interlocked.Read(ref _latencyUs);
+    public long DurationUs => _latencyUs.Sum();
 
     /// <summary>The number of counted calls. Any thread.</summary>
-    public long Total => Interlocked.Read(ref _total);
+    public long Total => _total.Sum();
 
     /// <summary>Counts a call that has ended.</summary>
     public void Count(NodeRequest request, ReplyStatus status, long nowUs)
@@ -39,8 +41,8 @@ internal sealed class CallStatistics
     /// <summary>Counts a command or query that has ended. Any thread.</summary>
     public void Count(ReplyStatus status, long tookUs)
     {
-        Interlocked.Increment(ref _total);
-        Interlocked.Add(ref _latencyUs, tookUs);
+        Interlocked.Increment(ref _total.Cell);
+        Interlocked.Add(ref _latencyUs.Cell, tookUs);
         if (IsFailure(status))
             Interlocked.Increment(ref _failed);
     }
@@ -50,7 +52,7 @@ internal sealed class CallStatistics
     {
         // The failures are read first, so that they are never more than all calls.
         long failed = Interlocked.Read(ref _failed);
-        var now = new Sample(nowMs, Total, failed, Interlocked.Read(ref _latencyUs));
+        var now = new Sample(nowMs, Total, failed, DurationUs);
         while (_count > 1 && nowMs - At(1).AtMs >= WindowMs)
         {
             _oldest = (_oldest + 1) % _samples.Length;

@@ -9,12 +9,13 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>
 /// Completes a group's calls: each one exactly once. This releases its payload and its place in the node's admission limit.
 /// </summary>
-internal sealed class Completions(GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission, CallTelemetry telemetry)
+internal sealed class Completions(
+    GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission, CallStatistics statistics, CallTelemetry telemetry)
 {
     private ulong _leader;
 
     /// <summary>Counts the calls.</summary>
-    public CallStatistics Statistics { get; } = new();
+    public CallStatistics Statistics => statistics;
 
     /// <summary>The other node that leads the group, as far as the shard knows; none if this node leads. Any thread.</summary>
     public RaftId Leader

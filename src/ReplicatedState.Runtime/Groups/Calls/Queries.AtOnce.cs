@@ -68,10 +68,17 @@ internal sealed partial class Queries
         rest = null;
         if (!_pace.Allows(query.ArrivedUs))
             return false;
-        using MachineHold hold = machine.TryHold();
-        if (hold.IsBusy || !machine.HasApplied(index))
-            return false;
-        ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out rest);
+        if (query.InPages
+            || IsGivenUp(query)
+            || machine.TryQueryConcurrently(query.Payload.Memory, index, body, out string? code, out string? message, out ulong applied)
+                is not { } status)
+        {
+            using MachineHold hold = machine.TryHold();
+            if (hold.IsBusy || !machine.HasApplied(index))
+                return false;
+            status = Run(query, body, out code, out message, out applied, out rest);
+        }
+
         reply = new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied };
         return true;
     }

@@ -87,7 +87,7 @@ internal sealed partial class Queries(
         NodeRequest query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied, out PagedResult? rest)
     {
         rest = null;
-        if (query.IsAbandoned || (query.DeadlineMs != long.MaxValue && query.DeadlineMs <= node.Clock.MonotonicMs))
+        if (IsGivenUp(query))
         {
             (code, message, applied) = (null, "The caller stopped waiting before the machine was free for the query.", 0);
             return ReplyStatus.DeadlineExceeded;
@@ -120,6 +120,9 @@ internal sealed partial class Queries(
         Reply(query, reply, rest);
         return true;
     }
+
+    private bool IsGivenUp(NodeRequest query) =>
+        query.IsAbandoned || (query.DeadlineMs != long.MaxValue && query.DeadlineMs <= node.Clock.MonotonicMs);
 
     private bool MayRelease(in ConfirmedRead read)
     {
