@@ -83,9 +83,13 @@ public sealed partial class RaftCore
     }
 
     /// <summary>True for one in this many groups. Groups 0 and 1 choose alike, because they share messages under one leader.</summary>
-    /// <remarks>The id is hashed, because its remainders also divide the groups among a node's threads.</remarks>
-    private bool ReplacesEqual(uint equals) =>
-        _config.Group.Value > 1 && (unchecked(_config.Group.Value * 0x9E3779B1u) >> 16) % equals == 0;
+    /// <remarks>The term is part of the hash, or groups that have moved together once would do so for ever.</remarks>
+    private bool ReplacesEqual(uint equals)
+    {
+        const ulong Golden = 0x9E3779B97F4A7C15;
+        ulong hash = unchecked(((_term << 32) ^ _config.Group.Value) * Golden);
+        return _config.Group.Value > 1 && (unchecked((hash ^ (hash >> 32)) * Golden) >> 40) % equals == 0;
+    }
 
     private bool IsBetterTarget(Progress a, Progress b)
     {

@@ -81,18 +81,22 @@ public sealed class ManyGroupsTests
     }
 
     [Fact]
-    public void A_node_that_stops_divides_its_groups_among_the_others()
+    public void In_rolling_restarts_each_node_divides_its_groups_among_the_others()
     {
         TestCluster cluster = Running(3, Instances);
-        TestNode leaving = cluster.Nodes[0];
-        string[] led = [.. cluster.Machines.Select(static machine => machine.Name).Where(leaving.Leads)];
-        bool hasStopped = false;
-        cluster.RunFor(500);
+        foreach (TestNode leaving in cluster.Nodes.Concat(cluster.Nodes))
+        {
+            cluster.RunFor(500);
+            string[] led = [.. cluster.Machines.Select(static machine => machine.Name).Where(leaving.Leads)];
+            bool hasStopped = false;
 
-        leaving.Running!.Stop(() => hasStopped = true);
-        cluster.RunUntil(() => hasStopped);
+            leaving.Running!.Stop(() => hasStopped = true);
+            cluster.RunUntil(() => hasStopped);
 
-        Assert.All(cluster.Nodes[1..], node => Assert.InRange(led.Count(node.Leads), led.Length / 4, led.Length));
+            Assert.All(cluster.Nodes.Except([leaving]), node => Assert.InRange(led.Count(node.Leads), led.Length / 4, led.Length));
+            leaving.Start();
+            cluster.RunUntil(() => AllHaveApplied(cluster));
+        }
     }
 
     [Fact]
