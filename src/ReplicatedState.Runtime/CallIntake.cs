@@ -70,7 +70,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
-            Refuse(request, ReplyStatus.Overloaded, $"{_node.Options.PendingRequestsMax} {NameOf(request.Kind)} are under way on this node.");
+            Refuse(request, ReplyStatus.Overloaded, TooMany(request.Kind));
         else if (!replica.Parts.Incoming.TryAnswerAtOnce(request))
             Post(replica, request);
     }
@@ -120,7 +120,8 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         return false;
     }
 
-    private static string NameOf(RequestKind kind) => kind == RequestKind.Watch ? "watches" : "calls";
+    private string TooMany(RequestKind kind) =>
+        $"{_node.Options.PendingRequestsMax} {(kind == RequestKind.Watch ? "watches" : "calls")} are under way on this node.";
 
     private void RefuseUnknown(NodeRequest request)
     {

@@ -142,8 +142,10 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             Report(reached.Facts.Writes, isCertain: true);
             Report(indirect.In(reached.Body), isCertain: false);
             foreach (StateWrite write in reached.Facts.CacheWrites)
-                context.ReportDiagnostic(
-                    new Hazard(CorrectnessRules.CacheRace, write.Location, write.Member.Name, "").ToDiagnostic(reached.DescribeCallChain()));
+            {
+                var race = new Hazard(CorrectnessRules.CacheRace, write.Location, write.Member.Name, "");
+                context.ReportDiagnostic(race.ToDiagnostic(reached.DescribeCallChain()));
+            }
 
             void Report(IEnumerable<StateWrite> writes, bool isCertain)
             {

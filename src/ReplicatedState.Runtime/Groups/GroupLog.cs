@@ -147,7 +147,7 @@ internal sealed class GroupLog : ILogReader
         _fetched.Trim(FirstIndex, isTight);
     }
 
-    /// <summary>Marks the entries that were applied an interval ago for <see cref="Trim"/>. Only a member that was away needs them.</summary>
+    /// <summary>Marks entries applied an interval ago for <see cref="Trim"/>. Only a member that was away needs them.</summary>
     public void OnTick(ulong applied, long nowMs)
     {
         if (nowMs < _aging.NextMs)
