@@ -95,6 +95,7 @@ internal static class EncryptedEndpoint
         {
             ServerCertificateContext = current.Own,
             ClientCertificateRequired = asksForCertificate,
+            AllowTlsResume = !asksForCertificate, // a resumed session has the caller's certificate without its intermediate authorities
             CertificateChainPolicy = CertificateCheck.WithoutSearch(),
             ApplicationProtocols = protocols == HttpProtocols.Http2
                 ? [SslApplicationProtocol.Http2]

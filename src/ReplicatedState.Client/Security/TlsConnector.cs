@@ -37,6 +37,7 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
                     TargetHost = host.Trim('[', ']'),
                     ApplicationProtocols = isHttp2 ? [SslApplicationProtocol.Http2] : null,
                     ClientCertificateContext = current.Own,
+                    AllowTlsResume = current.Own is null, // nodes of earlier releases would miss its intermediate authorities
                     CertificateChainPolicy = CertificateCheck.WithoutSearch(),
                     RemoteCertificateValidationCallback = (_, presented, chain, _) =>
                     {

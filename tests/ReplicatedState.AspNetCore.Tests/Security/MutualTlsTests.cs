@@ -95,6 +95,22 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     }
 
     [Fact]
+    public async Task Such_a_chain_is_accepted_again_on_later_connections_to_a_host_name()
+    {
+        // TLS sessions are resumed only for host names, and a resumed one has the certificate without its chain.
+        using var intermediate = new TestAuthority("Intermediate authority", _authority);
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
+        {
+            Protect(name, consensus);
+            consensus.Security.CertFile = intermediate.Issue("named.pem", [name, "localhost"]);
+        });
+        string billing = intermediate.Issue("billing.pem", ["billing"]);
+
+        for (int connection = 0; connection < 3; connection++)
+            Assert.Equal("billing: hello", await cluster.WriteAsync(0, client => Present(client, billing), host: "localhost"));
+    }
+
+    [Fact]
     public async Task The_address_of_an_issuer_is_fetched_neither_for_a_trusted_certificate_nor_for_a_callers_unknown_one()
     {
         using var downloads = new TcpListener(IPAddress.Loopback, 0);

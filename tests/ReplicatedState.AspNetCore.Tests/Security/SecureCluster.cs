@@ -108,11 +108,11 @@ internal sealed class SecureCluster : IAsyncDisposable
         () => string.Join(Environment.NewLine, Warnings));
 
     /// <summary>Writes through a client of its own, and returns the machine's answer.</summary>
-    public async Task<string> WriteAsync(int node, Action<ClientSecurityOptions> secure, string text = "hello")
+    public async Task<string> WriteAsync(int node, Action<ClientSecurityOptions> secure, string text = "hello", string host = "127.0.0.1")
     {
         var options = new ReplicatedStateClientOptions
         {
-            Endpoints = { PeerAddress(node) },
+            Endpoints = { $"{host}:{_peerPorts[node]}" },
             CallTimeout = TimeSpan.FromSeconds(10),
             Resilience = { MaxRetries = 20 },
         };
