@@ -113,7 +113,7 @@ public sealed class GrpcTransportOptions
         CallsPerStreamMax = CallsPerStreamMax,
         ClusterId = ClusterId,
         Security = Security,
-        CompressionLevel = EnableCompression ? CompressionLevel : null,
+        CompressionLevel = EnableCompression && CompressionLevel > 0 ? CompressionLevel : null,
         Connections = new ConnectionSettings
         {
             Connect = () => Security?.Connect() ?? new NodeConnector(tls: null),

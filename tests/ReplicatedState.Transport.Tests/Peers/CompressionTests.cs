@@ -84,6 +84,10 @@ public sealed class CompressionTests
     }
 
     [Fact]
+    public void Level_0_costs_no_more_than_no_compression() => Assert.Null(
+        new Grpc.GrpcTransportOptions { EnableCompression = true, CompressionLevel = 0 }.ToSettings(TimeProvider.System).CompressionLevel);
+
+    [Fact]
     public async Task Messages_of_the_protobuf_library_and_standard_deflate_are_understood()
     {
         byte[] frames = new Frames { Data = { ByteString.CopyFromUtf8("one"), ByteString.CopyFrom(new byte[2000]) } }.ToByteArray();
