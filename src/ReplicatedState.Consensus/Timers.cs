@@ -56,6 +56,17 @@ public sealed partial class RaftCore
     /// <summary>Makes a leader's heartbeats due at the next tick, so that those of several groups can share a frame.</summary>
     public void AlignHeartbeats() => _heartbeatElapsed = _config.HeartbeatTicks;
 
+    /// <summary>
+    /// Sets a follower's election timer, for an executor that skips the ticks of an idle group and hears the leader in another way. Unlike
+    /// a heartbeat, this gives the leader no promise for a lease. Does nothing on a node without a leader, or on the leader.
+    /// </summary>
+    /// <param name="ticks">How many ticks ago the leader was last heard, 0 or more.</param>
+    public void ReportLeaderSilence(int ticks)
+    {
+        if (_role == RaftRole.Follower && !_leader.IsNone)
+            _electionElapsed = ticks;
+    }
+
     private void CampaignIfDue()
     {
         if (_electionElapsed >= _electionTimeoutTicks + PriorityDelayTicks

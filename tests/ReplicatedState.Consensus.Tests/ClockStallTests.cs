@@ -99,6 +99,38 @@ public sealed class ClockStallTests
         Assert.False(watch.IsStall(new ClockReading(240, 150), out _));
     }
 
+    [Theory]
+    [InlineData(5000, false)]
+    [InlineData(4900, true)]
+    public void A_planned_pause_is_no_stall_but_a_suspension_during_it_is(long monotonicMs, bool isStall)
+    {
+        var watch = new StallWatch(tickMs: 100, new ClockReading(0, 0));
+        var now = new ClockReading(WallMs: 5000, monotonicMs);
+
+        watch.SkipTo(now);
+
+        Assert.Equal(isStall, watch.IsStall(now, out _));
+    }
+
+    [Fact]
+    public void The_reported_silence_of_its_leader_sets_a_followers_election_timer()
+    {
+        int timeout = TicksUntilCampaign(Follower(), _ => { });
+        TestNode follower = Follower();
+        follower.Tick(7);
+
+        follower.Core.ReportLeaderSilence(4);
+
+        Assert.Equal(timeout - 4, TicksUntilCampaign(follower, _ => { }));
+
+        static TestNode Follower()
+        {
+            var cluster = new TestCluster(3);
+            cluster.Elect(1);
+            return cluster[2];
+        }
+    }
+
     private static int TicksUntilCampaign(TestNode node, Action<TestNode> afterEachTick)
     {
         int ticks = 0;

@@ -33,6 +33,11 @@ public sealed class StallWatch(int tickMs, ClockReading start)
         || Math.Max(now.MonotonicMs - _last.MonotonicMs, now.WallMs - _last.WallMs) / _tickMs > 1;
 
     /// <summary>
+    /// Ends a pause in which no readings were due. The pause is no stall, but <see cref="IsStall"/> still reports a suspension during it.
+    /// </summary>
+    public void SkipTo(in ClockReading now) => _last = now;
+
+    /// <summary>
     /// Records the next reading. Returns true if the node stood still: call <see cref="RaftCore.OnClockStall"/> before anything else.
     /// </summary>
     /// <param name="now">The reading.</param>
