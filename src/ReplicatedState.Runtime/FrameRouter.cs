@@ -18,7 +18,8 @@ internal sealed class FrameRouter(
     InboundFramePool frames,
     SnapshotWorker snapshots,
     ClusterFormation formation,
-    Administrator administrator) : IFrameRouter
+    Administrator administrator,
+    NodeHeartbeats heartbeats) : IFrameRouter
 {
     /// <inheritdoc/>
     public void Route(in FrameHeader header, in ReadOnlySequence<byte> body)
@@ -27,6 +28,9 @@ internal sealed class FrameRouter(
         {
             case FrameKind.Messages:
                 Dispatch(header, body);
+                break;
+            case FrameKind.NodeHeartbeat:
+                heartbeats.OnHeartbeat(header.From, body);
                 break;
             case FrameKind.Formation:
                 formation.OnOffer(FormationOffer.Read(header, body));

@@ -30,6 +30,7 @@ internal sealed class NodeParts
     private readonly ILogStore _store;
     private readonly LogFetcher _fetcher;
     private readonly SnapshotWorker _snapshots;
+    private readonly SpaceWatch _spaceWatch;
     private readonly Administrator _administrator;
     private readonly OrderAudit _audit;
     private readonly PeerUpkeep _upkeep;
@@ -77,9 +78,9 @@ internal sealed class NodeParts
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
         var files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
         var lostEntries = new LostEntriesGuard(Node, View, distrust, queue);
-        var spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
+        _spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
         if (noRoom is not null)
-            spaceWatch.OnRefused(noRoom);
+            _spaceWatch.OnRefused(noRoom);
         StoredGroups stored = ReadStored(store, files);
         _fetcher = new LogFetcher(Node, store);
         Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
@@ -112,11 +113,12 @@ internal sealed class NodeParts
             Sender = sender,
             Handshake = handshake,
             Supervisor = queue,
+            Heartbeats = new NodeHeartbeats(Node, Peers, sender, Groups),
             EncodingNews = new EncodingNews(handshake, Peers, queue),
         };
         Shards = new ShardSet(forGroups, Groups, options.ShardCountFor(machines.Count), Node.Stop, closed);
         View.Changed += _ => queue.CheckNow();
-        var reconciler = new GroupReconciler(View, Groups);
+        var reconciler = new GroupReconciler(Node, View, Groups);
         Calls = new CallIntake(this);
         var versions = new VersionOrders(View, Groups, handshake, queue, reconciler, Calls);
         var trials = new UnattendedTrials(log, versions);
@@ -127,7 +129,8 @@ internal sealed class NodeParts
             Node, View, directory, store, stored, Storage, Peers, sender, handshake, founders, queue, Shards, services.Entropy);
         _administrator = new Administrator(
             Node, View, Groups, Peers, sender, handshake, queue, reconciler, versions, firstId: services.Entropy.DrawUInt64());
-        var router = new FrameRouter(Shards, Groups, new InboundFramePool(slabs), _snapshots, formation, _administrator);
+        var router = new FrameRouter(
+            Shards, Groups, new InboundFramePool(slabs), _snapshots, formation, _administrator, forGroups.Heartbeats);
         _receiver = new StreamReceiver(Node, View, Peers, handshake, Addresses, queue, router);
         var copies = new CopySearch(View, Addresses, Peers, handshake, services.Transport);
         _upkeep = new PeerUpkeep(Node, View, Peers, handshake, search, copies, queue, Space, router, services.Transport, new AddressFile(
@@ -137,9 +140,9 @@ internal sealed class NodeParts
             reconciler,
             new ClusterReconciler(Node, View, Machines, Groups, handshake, reconciler, versions, trials, services.Entropy),
             _administrator,
-            spaceWatch,
             Cursors,
             new StarvationWatch(Node, services.IsThreadPoolWaiting),
+            new QuiescenceWatch(forGroups, Shards, Groups),
             new Maintenance(Node, slabs, Storage, Space));
     }
 
@@ -184,6 +187,7 @@ internal sealed class NodeParts
     public void Start()
     {
         Node.Log.Starting(Node.Options.Name, Node.Identity.RaftId, Node.Identity.ClusterGuid?.ToString() ?? "none yet", _directory.Path);
+        _spaceWatch.Start(_services.Scheduler);
         Storage.Start(_services.Scheduler);
         _fetcher.Start(_services.Scheduler);
         _snapshots.Start(_services.Scheduler);
@@ -210,6 +214,7 @@ internal sealed class NodeParts
             _services.Transport.Dispose();
         });
         _administrator.Close();
+        _services.Scheduler.Remove(_spaceWatch);
         _services.Scheduler.Remove(_snapshots);
         _services.Scheduler.Remove(Storage);
         _services.Scheduler.Remove(_fetcher);

@@ -18,13 +18,15 @@ internal static class NodeStatuses
         NodeContext node = parts.Node;
         var groups = new List<GroupStatus>(replicas.Length);
         var stalled = new List<GroupId>();
-        long tickedAtMs = node.Clock.MonotonicMs;
-        long stalledBeforeMs = tickedAtMs - node.Options.Raft.ElectionTimeoutMaxMs;
+        long nowMs = node.Clock.MonotonicMs;
+        long tickedAtMs = nowMs;
+        Span<long?> ticksOfShards = stackalloc long?[parts.Shards.All.Length]; // asking a shard takes locks that its calls need
         foreach (GroupReplica replica in replicas)
         {
             groups.Add(refreshes ? replica.Status : replica.LastStatus);
-            tickedAtMs = Math.Min(tickedAtMs, replica.Parts.Status.TickedAtMs);
-            if (replica.Parts.Status.TickedAtMs < stalledBeforeMs && groups[^1].Configuration.Voters.Length > 1)
+            long shardTickedAtMs = ticksOfShards[parts.Shards.IndexOf(replica.Id)] ??= replica.Shard.TickedAtMs(nowMs);
+            tickedAtMs = Math.Min(tickedAtMs, shardTickedAtMs);
+            if (nowMs - shardTickedAtMs > node.Options.Raft.ElectionTimeoutMaxMs && groups[^1].Configuration.Voters.Length > 1)
                 stalled.Add(replica.Id);
         }
 

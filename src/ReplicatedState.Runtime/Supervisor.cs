@@ -5,13 +5,12 @@ using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Scheduling;
-using ReplicatedState.Runtime.Space;
 
 namespace ReplicatedState.Runtime;
 
 /// <summary>
-/// The actor that maintains the node as a whole, a few times a second: cluster formation, streams to the members, missing groups, free
-/// space.
+/// The actor that maintains the node as a whole, a few times a second: cluster formation, streams to the members, missing groups, and the
+/// heartbeats for quiescent groups. At rest it doesn't touch the disk.
 /// </summary>
 internal sealed class Supervisor(
     NodeContext node,
@@ -23,9 +22,9 @@ internal sealed class Supervisor(
     GroupReconciler groups,
     ClusterReconciler reconciler,
     Administrator administrator,
-    SpaceWatch space,
     CursorTable cursors,
     StarvationWatch starvation,
+    QuiescenceWatch quiescence,
     Maintenance maintenance) : IActor
 {
     private const int LookIntervalMsMax = 250;
@@ -85,13 +84,13 @@ internal sealed class Supervisor(
         if (now >= queue.NextLookMs)
         {
             queue.NextLookMs = now + _lookIntervalMs;
+            quiescence.Look(now, _lookIntervalMs);
             peers.Look();
             formation.Look(now);
             Volatile.Write(ref _waitReason, formation.WaitReason ?? members.Look(now));
             groups.Look();
             reconciler.Look(now);
             administrator.Look(now);
-            space.Look(now);
             cursors.Expire(now);
             starvation.Look(_lookIntervalMs);
             maintenance.Look(now);

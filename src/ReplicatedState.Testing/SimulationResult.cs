@@ -17,6 +17,9 @@ public sealed record SimulationResult(ulong Seed, string? Violation, TraceHash T
     /// <summary>The faults of the nodes and the network at the end of the run, as text.</summary>
     internal string Trouble { get; init; } = "";
 
+    /// <summary>How often a node was seen with a quiescent machine while there were faults.</summary>
+    internal int SeenQuiescent { get; init; }
+
     /// <summary>The number of changes of members that a leader accepted.</summary>
     public int Reconfigurations { get; init; }
 

@@ -16,6 +16,12 @@ public sealed class AdvancedSection
     public bool EnableReadIndex { get; set; } = true;
 
     /// <summary>
+    /// Whether machine instances without work share one heartbeat for each peer, which saves CPU time. Their leases end then, so the next
+    /// query by lease waits for a round of heartbeats. Default: true.
+    /// </summary>
+    public bool EnableQuiescence { get; set; } = true;
+
+    /// <summary>
     /// Whether the node takes snapshots by itself. If false, the log grows until an operator orders one. Default: true.
     /// </summary>
     public bool EnableAutoSnapshot { get; set; } = true;

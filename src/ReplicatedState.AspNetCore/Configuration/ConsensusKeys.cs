@@ -57,6 +57,7 @@ internal static class ConsensusKeys
             (o, v) => o.Advanced.EnableLeasedReads = v),
 
         Switch("advanced.enable_read_index", o => o.Advanced.EnableReadIndex, (o, v) => o.Advanced.EnableReadIndex = v).Live(),
+        Switch("advanced.enable_quiescence", o => o.Advanced.EnableQuiescence, (o, v) => o.Advanced.EnableQuiescence = v).Live(),
         Switch("advanced.enable_auto_snapshot", o => o.Advanced.EnableAutoSnapshot, (o, v) => o.Advanced.EnableAutoSnapshot = v).Live(),
         Switch(
             "advanced.enable_auto_compaction",

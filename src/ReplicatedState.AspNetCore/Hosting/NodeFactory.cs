@@ -111,6 +111,7 @@ internal static class NodeFactory
                 MemoryBytesMax = options.Advanced.MaxMemoryUsage,
                 MaintenanceIntervalMs = (long)options.Advanced.GcInterval.TotalMilliseconds,
                 ReadIndex = options.Advanced.EnableReadIndex,
+                Quiescence = options.Advanced.EnableQuiescence,
             },
             Transport = new TransportOptions
             {

@@ -56,6 +56,7 @@ internal sealed class StatusMetrics(
         Gauge("is_leader", null, "1 if this node leads", PerGroup(g => Flag(g.Role == RaftRole.Leader)));
         Gauge("has_quorum", null, "1 if this node hears a leader, or leads and hears from a majority",
             PerGroup(g => Flag(GroupSelection.HasQuorum(g))));
+        Gauge("quiescent", null, "1 if the group has no work, and shares the node's heartbeats", PerGroup(g => Flag(g.IsQuiescent)));
         Gauge("term", null, "The current term", PerGroup(g => g.Term));
         Counter("leader.elections", "{election}", "Terms in which this node learnt of a leader", PerGroup(g => g.Activity.Elections));
         Counter("leader.elections.failed", "{election}", "Elections that this node began and didn't win",

@@ -14,14 +14,19 @@ namespace ReplicatedState.Runtime.Administration;
 /// The system group is the first to change, because a node learns from it which groups there are. It is also the last to finish, because a
 /// leader that is to leave learns from it that it must transfer leadership.
 /// </remarks>
-internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
+internal sealed class GroupReconciler(NodeContext node, ClusterView view, GroupDirectory replicas)
 {
+    /// <summary>The records and statuses with which no group needed a step. While they stay, the groups are skipped.</summary>
+    private (SystemState? Cluster, int Statuses) _complete;
+
     /// <summary>Takes the next step for every group that this node leads.</summary>
     public void Look()
     {
         SystemState cluster = view.State;
-        if (cluster.ClusterId is null)
+        int statuses = node.Statuses;
+        if (cluster.ClusterId is null || (ReferenceEquals(cluster, _complete.Cluster) && statuses == _complete.Statuses))
             return;
+        _complete = (cluster, statuses);
         int level = Level;
         foreach (GroupReplica replica in replicas.All)
         {
@@ -29,11 +34,11 @@ internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
             if (status.Role != RaftRole.Leader)
                 continue;
             if (cluster.Groups.TryGetValue(replica.Description.Name, out ClusterGroup? group) && IsBehind(status, group, level))
-                replica.Shard.Post(ShardMail.Activate(replica, new EffectiveVersion(group.MachineVersion, LevelFor(group, level))));
+                Post(ShardMail.Activate(replica, new EffectiveVersion(group.MachineVersion, LevelFor(group, level))));
             if (MembershipPlan.IsReached(status.Configuration, cluster))
                 continue;
             bool mayFinish = replica.Id != GroupId.System || HaveMachinesArrived(cluster);
-            replica.Shard.Post(ShardMail.Reconfigure(replica, new MembershipStep(cluster, mayFinish)));
+            Post(ShardMail.Reconfigure(replica, new MembershipStep(cluster, mayFinish)));
         }
     }
 
@@ -53,6 +58,13 @@ internal sealed class GroupReconciler(ClusterView view, GroupDirectory replicas)
 
     /// <summary>Whether every group's committed configuration matches the records, as far as this node knows.</summary>
     public bool HaveAllArrived(SystemState cluster) => HasArrived(GroupId.System, cluster) && HaveMachinesArrived(cluster);
+
+    /// <summary>A step is repeated at every look, until the status shows its effect.</summary>
+    private void Post(in ShardMail step)
+    {
+        _complete = default;
+        step.Replica!.Shard.Post(step);
+    }
 
     private bool HaveMachinesArrived(SystemState cluster)
     {

@@ -120,7 +120,14 @@ internal sealed class ClusterFormation(
     {
         ReadOnlySpan<FormationOffer> offers = _offers.Drain();
         foreach (ref readonly FormationOffer offer in offers)
-            Accept(offer);
+        {
+            // Two followers exchange no other frames, so the sender would go on offering. Earlier releases may not know this answer.
+            if (node.Identity.ClusterGuid is not null && peers.Find(offer.From) is { Greeting.ReadsNodeHeartbeats: true } peer)
+                handshake.GreetAgain(peer);
+            else
+                Accept(offer);
+        }
+
         return !offers.IsEmpty;
     }
 

@@ -149,6 +149,8 @@ internal sealed class GroupParts
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
+        var idleness = new Idleness(node, Core, group.Id, Machine, Loans, Calls, Capture, Installation, Time, Reports, services.Peers);
+        Quiescence = new Quiescence(node, group.Id, Core, services.Heartbeats, idleness, statistics, Reports, CatchingUp, CommitWatch);
         var report = new StatusReport(
             node,
             group,
@@ -169,7 +171,8 @@ internal sealed class GroupParts
             statistics,
             Elections,
             waiters,
-            backlog);
+            backlog,
+            Quiescence);
         Status = new PublishedStatus(report, Core, statistics, shard, node);
     }
 
@@ -247,6 +250,8 @@ internal sealed class GroupParts
     public ElectionCount Elections { get; }
 
     public EntryTelemetry Telemetry { get; }
+
+    public Quiescence Quiescence { get; }
 
     public PublishedStatus Status { get; }
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
@@ -14,7 +13,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// Owned by its shard. A turn has two halves. <see cref="Advance"/> passes events to the core, and the core's messages and writes
 /// to the network and the disk. While those work, <see cref="ApplyAndAnswer"/> applies committed entries and answers calls.
 /// </remarks>
-internal sealed class GroupReplica
+internal sealed partial class GroupReplica
 {
     private readonly GroupServices _services;
     private readonly RaftCore _core;
@@ -64,6 +63,8 @@ internal sealed class GroupReplica
     /// <summary>Handles a message from another member.</summary>
     public void Step(in Message message)
     {
+        Parts.Quiescence.OnMessage(message, _core.Clock.MonotonicMs);
+
         // If the disk is nearly full, entries from the leader are dropped, while votes and heartbeats continue (storage rule 5). The
         // leader report says why.
         if (_services.Space.IsLow && !message.Entries.IsEmpty)
@@ -114,6 +115,7 @@ internal sealed class GroupReplica
             Parts.Reads.AskForIndex(_core);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
         Parts.Status.OnTick(nowMs);
+        Parts.Quiescence.OnTick(nowMs);
     }
 
     /// <summary>First half of a turn: passes proposals and reads to the core, and carries out its effects.</summary>
@@ -227,6 +229,7 @@ internal sealed class GroupReplica
     /// <summary>Fails everything that waits, because the node stops or the group was retired.</summary>
     public void Abandon(string why)
     {
+        Parts.Quiescence.Wake(_core.Clock.MonotonicMs); // so that node heartbeats don't name the group any more
         Parts.Incoming.EndWaits();
         Parts.Calls.Abandon(ReplyStatus.NodeStopped, why);
         Parts.Proposals.Refuse(ReplyStatus.NodeStopped, why);
@@ -248,74 +251,6 @@ internal sealed class GroupReplica
     }
 
     private bool Leads => _core.Role == RaftRole.Leader;
-
-    private void CarryOut(Effects effects)
-    {
-        if (effects.SoftState is { } softState)
-            OnSoftState(softState);
-        // Messages are encoded before the log takes the operation: their entries belong to the log, and a truncation would release them.
-        foreach (ref Message message in CollectionsMarshal.AsSpan(effects.SendNow))
-        {
-            if (message is { Kind: MessageKind.HeartbeatResponse, Reject: false })
-                message.Applied = Parts.Trust.Claim();
-            else if (message.Kind == MessageKind.TimeoutNow)
-                Parts.Succession.OnTransfer(Description, message.To);
-            Shard.Outbox.Add(message, _core);
-        }
-
-        if (effects.LostEntries is { } lost)
-            _services.LostEntries.OnLostEntries(Description, lost);
-        if (effects.Persist is { } operation)
-        {
-            Parts.Log.Take(operation);
-            if (operation.Snapshot is { } snapshot)
-                Parts.Installation.OnLogReplaced(operation.Token, snapshot);
-            Parts.Storage.Write(operation);
-        }
-
-        if (effects.ApplyThrough > effects.ApplyAfter)
-        {
-            Parts.Apply.Extend(effects.ApplyThrough);
-            Parts.Telemetry.OnCommitted(effects.ApplyThrough);
-        }
-
-        foreach (ConfirmedRead read in effects.Reads)
-        {
-            Parts.Reads.OnConfirmed(read);
-            Parts.CatchingUp.OnReadConfirmed(read.Index);
-        }
-
-        foreach (ReadContext failed in effects.ReadsFailed)
-            Parts.Reads.OnFailed(failed);
-        foreach (SnapshotNeed need in effects.SnapshotNeeds)
-        {
-            Parts.Compaction.OnSending(need.Follower);
-            if (Parts.Comparison.MaySend(need.Follower, Parts.Log.Snapshot.Index))
-                _services.Snapshots.Send(Mail, need.Follower, Parts.Log.Snapshot);
-            else
-                _core.ReportSnapshot(need.Follower, ok: false);
-        }
-    }
-
-    private void OnSoftState(SoftState state)
-    {
-        bool leads = state.Role == RaftRole.Leader;
-        long nowMs = _core.Clock.MonotonicMs;
-        Parts.Elections.OnSoftState(state, nowMs);
-        Parts.Telemetry.OnLeaderChanged();
-        Parts.Reports.Clear();
-        Parts.Succession.OnLeaderChanged(nowMs);
-        Parts.Comparison.OnLeaderChanged(state.Leader);
-        Parts.Completions.Leader = leads ? RaftId.None : state.Leader;
-        Parts.Reads.OnLeaderChanged(leads ? state.Term : 0);
-        Parts.Proposals.OnLeaderChanged(leads, nowMs);
-        _services.Node.Log.RoleChanged(
-            Id, Description.Name, state.Role, state.Term, state.Leader.IsNone ? "none" : _services.View.NameOf(state.Leader));
-        Parts.Encoding.Compare(); // must precede the first entry that this leader commits
-        if (leads)
-            Parts.Handover.OnElected();
-        _services.Node.OnLeadershipChanged(Publish());
-    }
 
     private void AbandonIfHalted()
     {

@@ -71,5 +71,7 @@ internal sealed record GroupServices
 
     public required SupervisorQueue Supervisor { get; init; }
 
+    public required NodeHeartbeats Heartbeats { get; init; }
+
     public required EncodingNews EncodingNews { get; init; }
 }

@@ -15,6 +15,10 @@ internal static class MailDelivery
     public static void Deliver(GroupReplica replica, in ShardMail mail, long nowMs)
     {
         GroupParts parts = replica.Parts;
+
+        // Reports are repeated at rest. A member with news isn't idle itself, which wakes its leader.
+        if (mail.Kind != ShardMailKind.Report)
+            parts.Quiescence.Wake(nowMs);
         switch (mail.Kind)
         {
             case ShardMailKind.Request:

@@ -10,25 +10,25 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
     private volatile bool _isOld;
     private volatile bool _isWanted;
     private CoreStatus _lastOfCore;
-    private long _tickedAtMs = node.Clock.MonotonicMs;
+    private long _writtenAtMs;
 
     /// <summary>The last written status. What follows from role, term, members and indexes is at most a tick old. Any thread.</summary>
     public GroupStatus Last => _last!;
 
-    /// <summary>When the group last ticked, by the monotonic clock. Any thread.</summary>
-    public long TickedAtMs => Volatile.Read(ref _tickedAtMs);
+    /// <summary>A quiescent group doesn't tick, but it answers local queries. So its status is old after a heartbeat interval.</summary>
+    private bool IsOld => _isOld || node.Clock.MonotonicMs - Volatile.Read(ref _writtenAtMs) >= node.Options.Raft.HeartbeatIntervalMs;
 
     /// <summary>Returns a status that is at most a tick old, or the last one if the shard is in a long turn. Any thread.</summary>
     public GroupStatus Read()
     {
-        if (!_isOld)
+        if (!IsOld)
             return Last;
         _isWanted = true;
         if (!shard.TryEnterTurn())
             return Last;
         try
         {
-            return _isOld && !node.IsStopped ? Write(stateHash: null) : Last;
+            return IsOld && !node.IsStopped ? Write(stateHash: null) : Last;
         }
         finally
         {
@@ -42,13 +42,14 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
         _lastOfCore = core.Status;
         _last = report.Write(stateHash);
         _isOld = _isWanted = false;
+        Volatile.Write(ref _writtenAtMs, node.Clock.MonotonicMs);
+        node.OnStatusPublished();
         return _last;
     }
 
     /// <summary>A tick has passed.</summary>
     public void OnTick(long nowMs)
     {
-        Volatile.Write(ref _tickedAtMs, nowMs);
         calls.Read(nowMs); // takes the samples for the rates
         if (_isWanted || core.Status != _lastOfCore)
             Write(stateHash: null);

@@ -41,7 +41,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         _node = services.Node;
         _ordinal = ordinal;
         _closedDown = closedDown;
-        Clock = new ShardClock(_node.Clock, _node.Options.Raft.TickMs);
+        Clock = new ShardClock(_node.Clock, _node.Options.Raft);
         _groups = new ShardGroups(services, this, directory, handedOver);
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
         Workers = new ApplyWorkers(_node, services.Scheduler);
@@ -82,6 +82,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>With a batch waiting, the next sync begins before this thread has woken. With few cores, the shard runs first.</summary>
     private bool WouldMissNextSync => !_node.Options.HasFewCores && _services.Storage.Waiting > 0;
+
+    /// <inheritdoc cref="ShardClock.TickedAtMs"/>
+    public long TickedAtMs(long nowMs) => Clock.TickedAtMs(nowMs, HasMail);
 
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)

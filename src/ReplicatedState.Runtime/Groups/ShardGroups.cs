@@ -10,22 +10,23 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, Action handedOver)
 {
-    private readonly int _tickMs = services.Node.Options.Raft.TickMs;
+    private readonly ShardTimer _timer = new(services.Node.Options, services.Node.Clock.MonotonicMs);
     private readonly List<GroupReplica> _groups = [];
     private readonly List<GroupReplica> _touched = [];
 
     /// <summary>Retired groups that still have a task for a worker.</summary>
     private readonly List<GroupReplica> _ending = [];
 
-    private long _nextTickMs = services.Node.Clock.MonotonicMs + services.Node.Options.Raft.TickMs;
     private ClockReading _now;
-    private long _ticks;
+    private bool _areAllQuiescent = true;
     private long _handOverUntilMs = long.MaxValue;
 
     /// <summary>When a turn is due without mail. One timer serves all groups, and an empty shard has none.</summary>
-    public long NextTurnMs => _groups.Count == 0 && shard.Workers.Count == 0 && _handOverUntilMs == long.MaxValue
-        ? long.MaxValue
-        : Math.Min(_nextTickMs, shard.Outbox.DueMs);
+    public long NextTurnMs => Math.Min(
+        shard.Outbox.DueMs,
+        NeedsTicks ? _timer.NextTickMs : _groups.Count == 0 ? long.MaxValue : Math.Max(_timer.NextTickMs, _timer.NextTickOfAllMs));
+
+    private bool NeedsTicks => !_areAllQuiescent || shard.Workers.Count > 0 || _handOverUntilMs != long.MaxValue;
 
     /// <summary>Handles mail, and returns whether work is left.</summary>
     public bool Turn(ReadOnlySpan<ShardMail> mails, bool isActorThread)
@@ -50,12 +51,16 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             group.EndTurn();
             hasEndedWait |= group.Parts.Incoming.PublishAwaited();
             more |= group.Parts.Apply.HasMore;
+            _areAllQuiescent &= group.Parts.Quiescence.IsQuiescent;
             group.IsTouched = false;
         }
 
         Flush(now.MonotonicMs);
         KeepApplying();
         shard.Outbox.ReportUnreachable(_groups);
+        if (!NeedsTicks)
+            shard.Clock.SleepUntil(NextTurnMs);
+
         // A call that came during this turn may have relied on a wait that has ended.
         return more || (hasEndedWait && shard.HasMail);
     }
@@ -154,16 +159,17 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
 
     private void TickIfDue(long nowMs)
     {
-        if (nowMs < _nextTickMs)
+        if (!_timer.TryTick(nowMs, out bool sendsHeartbeats, out bool includesQuiescent))
             return;
-        // After a stall (a paused process, an overloaded host) the missed ticks are not made up for. The mail that waited was handled
-        // first, and a burst of ticks would only depose a healthy leader.
-        _nextTickMs = nowMs - _nextTickMs > _tickMs ? nowMs + _tickMs : _nextTickMs + _tickMs;
-        bool sendsHeartbeats = ++_ticks % CoreSettings.HeartbeatTicks == 0;
+        shard.Clock.OnTick(nowMs);
+        _areAllQuiescent = true; // until the end of the turn has seen those that tick
         foreach (GroupReplica group in _groups)
         {
+            bool isQuiescent = group.Parts.Quiescence.IsQuiescent;
+            if (isQuiescent && !includesQuiescent)
+                continue;
             Touch(group);
-            if (sendsHeartbeats)
+            if (sendsHeartbeats || isQuiescent)
                 group.Parts.Core.AlignHeartbeats();
             group.Tick(nowMs);
         }
@@ -185,6 +191,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         foreach (GroupReplica group in _groups)
         {
             Touch(group);
+            group.Parts.Quiescence.Wake(nowMs);
             waits |= group.Parts.Succession.Leave();
         }
 
@@ -236,6 +243,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         group.Parts.Core.Clock = _now;
         group.IsTouched = true;
         _touched.Add(group);
+        if (group.Parts.Quiescence.IsQuiescent)
+            group.Parts.Quiescence.MakeUpForSkippedTicks(_now.MonotonicMs);
     }
 
     /// <summary>Keeps the groups with more to apply for the next turn.</summary>

@@ -75,6 +75,9 @@ internal enum ShardMailKind : byte
     /// <summary>This node should win the group's next election: see <see cref="LeaderPairing"/>.</summary>
     HastenElection,
 
+    /// <summary>A quiescent group has to tick again.</summary>
+    Wake,
+
     /// <summary>A member's report to its leader.</summary>
     Report,
 
@@ -177,6 +180,8 @@ internal readonly struct ShardMail
         new() { Kind = ShardMailKind.Activate, Replica = replica, Number = (ulong)version.Encode() };
 
     public static ShardMail HastenElection(GroupReplica replica) => new() { Kind = ShardMailKind.HastenElection, Replica = replica };
+
+    public static ShardMail Wake(GroupReplica replica) => new() { Kind = ShardMailKind.Wake, Replica = replica };
 
     public static ShardMail HandOver() => new() { Kind = ShardMailKind.HandOver };
 }

@@ -26,7 +26,8 @@ internal sealed class StatusReport(
     CallStatistics calls,
     ElectionCount elections,
     ProposalWaiters waiters,
-    SnapshotBacklog backlog)
+    SnapshotBacklog backlog,
+    Quiescence quiescence)
 {
     private const string LostEntriesSentence =
         "Its disk holds less than it acknowledged: restored from a backup, or synced writes were lost. "
@@ -78,6 +79,7 @@ internal sealed class StatusReport(
             IsLeaderSilent = catchingUp.SilenceMs > 2L * node.Options.Raft.ElectionTimeoutMaxMs,
             CallMs = apply.CallMs,
             HasCaughtUp = machine.IsFilled && catchingUp.HasCaughtUp,
+            IsQuiescent = quiescence.IsQuiescent,
             LastTerm = status.Last.Term,
             Activity = DescribeActivity(),
             Sessions = position.Counts.Sessions,
@@ -91,7 +93,7 @@ internal sealed class StatusReport(
 
     private GroupActivity DescribeActivity()
     {
-        CallRates rates = calls.Read(core.Clock.MonotonicMs);
+        CallRates rates = calls.Read(node.Clock.MonotonicMs);
         return new GroupActivity
         {
             Operations = rates.Total,

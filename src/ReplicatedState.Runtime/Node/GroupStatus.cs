@@ -118,6 +118,9 @@ public sealed record GroupStatus(
     /// <summary>Whether the replica has applied everything that was committed when the node came back. Until then its calls wait.</summary>
     public bool HasCaughtUp { get; init; }
 
+    /// <summary>Whether the group has no work, so that this replica shares its node's heartbeats instead of exchanging its own.</summary>
+    public bool IsQuiescent { get; init; }
+
     /// <summary>The term of the last entry of the log.</summary>
     public ulong LastTerm { get; init; }
 

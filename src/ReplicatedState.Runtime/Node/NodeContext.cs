@@ -17,6 +17,7 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     private NodeFailure? _failure;
     private bool _isStopped;
     private int _backups;
+    private int _statuses;
 
     /// <summary>Raised when the node stops, so that waiting actors notice.</summary>
     public event Action? Stopping;
@@ -68,6 +69,11 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>The message for waiting callers when the node stops.</summary>
     public string StopSentence =>
         Failure is null ? $"Node {Options.Name} is stopping." : $"Node {Options.Name} stopped itself: {Failure.Sentence}";
+
+    /// <summary>A counter that changes whenever a group has published its status. Any thread.</summary>
+    public int Statuses => Volatile.Read(ref _statuses);
+
+    public void OnStatusPublished() => Interlocked.Increment(ref _statuses);
 
     public void HoldLog() => Interlocked.Increment(ref _backups);
 

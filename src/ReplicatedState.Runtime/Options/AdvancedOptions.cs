@@ -40,6 +40,11 @@ public sealed record AdvancedOptions
     /// </summary>
     public bool ReadIndex { get; init; } = true;
 
+    /// <summary>
+    /// <c>advanced.enable_quiescence</c>: whether groups without work stop ticking, and share one heartbeat for each peer. Default: true.
+    /// </summary>
+    public bool Quiescence { get; init; } = true;
+
     internal void Validate()
     {
         NodeOptions.Require(CompactionIntervalMs >= 0, "advanced.compaction_interval must not be negative");

@@ -85,6 +85,9 @@ public sealed record NodeOptions
     /// <summary><c>discovery.expected_nodes</c>: the number of those founders; 0 if the node only joins.</summary>
     internal int ExpectedNodes { get; init; }
 
+    /// <summary>Lets groups become quiescent as early as they can, whether or not that pays. Simulations set it.</summary>
+    internal bool QuiescesEagerly { get; init; }
+
     /// <summary>The newest behaviour level that the node knows. Tests lower it to simulate a node of an earlier release.</summary>
     internal int KnownBehaviorLevel { get; init; } = BehaviorLevels.Newest;
 

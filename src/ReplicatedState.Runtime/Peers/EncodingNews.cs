@@ -1,6 +1,4 @@
 using ReplicatedState.Runtime.Node;
-using ReplicatedState.Runtime.Transport;
-using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Peers;
 
@@ -25,11 +23,8 @@ internal sealed class EncodingNews(Handshake handshake, PeerRegistry peers, Supe
         handshake.Encodings.Save();
         foreach (Peer peer in peers.All)
         {
-            if (peer.Greeting?.Machines.Any(static machine => machine.EncodingHash != 0) != true)
-                continue;
-            FrameBuffer frame = FrameBuffer.Rent();
-            handshake.Own().Write(FrameKind.Hello, frame, peer.Id);
-            peer.TrySend(Lane.Control, frame);
+            if (peer.Greeting?.Machines.Any(static machine => machine.EncodingHash != 0) == true)
+                handshake.GreetAgain(peer);
         }
     }
 }

@@ -57,7 +57,18 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             Others = Heard.Places(),
             ClientAddress = node.Options.ClientAddress,
             Labels = Member.NoLabels.SetItems(node.Options.Labels),
+
+            // Simulations lower the level to stand for a release without node heartbeats.
+            ReadsNodeHeartbeats = node.Options.KnownBehaviorLevel > BehaviorLevels.Oldest,
         };
+    }
+
+    /// <summary>Sends the current greeting on a stream that is open already.</summary>
+    public void GreetAgain(Peer peer)
+    {
+        FrameBuffer frame = FrameBuffer.Rent();
+        Own().Write(FrameKind.Hello, frame, peer.Id);
+        peer.TrySend(Lane.Control, frame);
     }
 
     /// <summary>The greeting's description of one of this node's machines.</summary>

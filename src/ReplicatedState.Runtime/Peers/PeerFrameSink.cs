@@ -56,7 +56,7 @@ internal sealed class PeerFrameSink(
             throw new WireFormatException(
                 $"A frame of the cluster {header.Cluster}, epoch {header.Epoch}, arrived in the cluster {cluster}, "
                 + $"epoch {identity.Epoch}.");
-        if (!_knownAsMember)
+        if (!_knownAsMember || header.Kind == FrameKind.Hello)
         {
             // The node may have become a member after its greeting.
             peers.Find(from)?.HasJoined(cluster);

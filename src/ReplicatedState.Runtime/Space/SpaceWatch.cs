@@ -5,8 +5,8 @@ using ReplicatedState.Runtime.Storage;
 namespace ReplicatedState.Runtime.Space;
 
 /// <summary>
-/// Checks the free space of the data directory, so that the node refuses writes early instead of failing during one. Owned by the
-/// supervisor.
+/// The actor that checks the free space of the data directory, so that the node refuses writes early instead of failing during one. It has
+/// a thread of its own, because a disk that hangs must not hold up the supervisor's heartbeats.
 /// </summary>
 /// <remarks>
 /// Below the threshold, the node accepts no proposals, entries or snapshots, states the reason, and deletes its reserve file. It still
@@ -17,10 +17,20 @@ namespace ReplicatedState.Runtime.Space;
 /// another attempt would use up the space that is left.
 /// </para>
 /// </remarks>
-internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirectory directory, IEntropy entropy)
+internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirectory directory, IEntropy entropy) : IActor
 {
     private readonly SpaceReserve _reserve = new(directory.Disk, entropy, directory.ReservePath);
-    private long _nextCheckMs;
+    private IWakeHandle? _wake;
+
+    /// <inheritdoc/>
+    public string Name => "space";
+
+    /// <summary>Starts the actor.</summary>
+    public void Start(IScheduler scheduler)
+    {
+        _wake = scheduler.Add(this);
+        _wake.Wake();
+    }
 
     /// <summary>Stops writes because the device refused one for lack of space, whatever free space it reports.</summary>
     public void OnRefused(string refusal)
@@ -32,12 +42,26 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         node.Log.SpaceLow(space.Refusal);
     }
 
-    /// <summary>Checks the free space if the interval has passed.</summary>
-    public void Look(long nowMs)
+    /// <inheritdoc/>
+    public bool RunOnce()
     {
-        if (nowMs < _nextCheckMs)
-            return;
-        _nextCheckMs = nowMs + node.Options.Storage.SpaceCheckIntervalMs;
+        if (node.IsStopped)
+            return false;
+        try
+        {
+            _wake!.WakeAt(node.Clock.MonotonicMs + node.Options.Storage.SpaceCheckIntervalMs);
+            Check();
+        }
+        catch (Exception failure)
+        {
+            node.Fail($"The check of the free space failed, so the node stops: {failure.Message}", failure);
+        }
+
+        return false;
+    }
+
+    private void Check()
+    {
         if (!node.IsStopped && !directory.HasIdentity)
         {
             // Writes to deleted files succeed, and are gone when the process ends.

@@ -26,4 +26,7 @@ internal enum FrameKind : byte
 
     /// <summary>A leader's verdict on a member's state machine.</summary>
     Verdict = 8,
+
+    /// <summary>One heartbeat for all idle groups. Only for a node whose greeting announces that it reads them.</summary>
+    NodeHeartbeat = 9,
 }

@@ -49,6 +49,9 @@ internal sealed record Greeting(
     /// <summary>Its <c>labels</c>.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = NoLabels;
 
+    /// <summary>Whether its release knows frames of kind <see cref="FrameKind.NodeHeartbeat"/>.</summary>
+    public bool ReadsNodeHeartbeats { get; init; }
+
     private static readonly ImmutableSortedDictionary<string, string> NoLabels =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
@@ -89,8 +92,8 @@ internal sealed record Greeting(
 
         // These fields follow the end of the original greeting. Older nodes skip them, and this node skips what newer nodes write behind
         // them.
-        bool hasPlacement = ClientAddress.Length > 0 || Labels.Count > 0;
-        if (hasPlacement || MessageBytesMax > 0 || Machines.Any(static machine => machine.EncodingHash != 0))
+        bool writesPlacement = ClientAddress.Length > 0 || Labels.Count > 0 || ReadsNodeHeartbeats;
+        if (writesPlacement || MessageBytesMax > 0 || Machines.Any(static machine => machine.EncodingHash != 0))
         {
             WriteEncodings(writer);
             writer.Varint((ulong)MessageBytesMax);
@@ -103,8 +106,10 @@ internal sealed record Greeting(
             }
         }
 
-        if (hasPlacement)
+        if (writesPlacement)
             WritePlacement(writer);
+        if (ReadsNodeHeartbeats)
+            writer.Bool(true);
         new FrameHeader(FrameHeader.VersionMin, kind, Cluster ?? Guid.Empty, Epoch, Node, to).Seal(frame);
         into.Write(frame.Written.Span);
     }
@@ -158,6 +163,7 @@ internal sealed record Greeting(
             Others = others,
             ClientAddress = reader.End ? "" : reader.Text("The address for clients"),
             Labels = reader.End ? NoLabels : ReadLabels(ref reader),
+            ReadsNodeHeartbeats = !reader.End && reader.Bool(),
         };
     }
 

@@ -18,6 +18,7 @@ public sealed partial class NodeSimulation
     private readonly NodeInvariants _invariants = new();
     private TraceHash _trace;
     private long _eventsSeen;
+    private int _seenQuiescent;
     private bool _finished;
 
     private NodeSimulation(ulong seed, NodeSimulationOptions options, SeededRandom random, NodeWorkload workload, TextWriter? log)
@@ -122,6 +123,7 @@ public sealed partial class NodeSimulation
             seed, violation, simulation._trace, simulation._eventsSeen, workload.Acknowledged, simulation.Stations.Sum(s => s.Incarnation))
         {
             Trouble = trouble,
+            SeenQuiescent = simulation._seenQuiescent,
             Faults = simulation.Counts,
             HandOvers = simulation.Stations.Sum(s => s.HandOvers),
             SnapshotsInstalled = simulation.Stations.Sum(s => s.Installs),
@@ -250,6 +252,7 @@ public sealed partial class NodeSimulation
             if (!station.IsUp || station.Trouble.IsStopping)
                 continue; // it has stopped itself, for a valid reason
             NodeStatus status = node.Status;
+            _seenQuiescent += IsFaulty && status.Groups.Any(static g => g.IsQuiescent && g.Group != GroupId.System) ? 1 : 0;
             CountLowSpace(station, status);
             TrackDivergence(station, status);
             _invariants.Check(station.Number, status, station.KnownBehaviorLevel, station.Slow.HasDiverged);

@@ -6,6 +6,7 @@ namespace ReplicatedState.Testing.NodeLevel;
 public sealed record NodeSimulationOptions
 {
     private const ulong ReadStream = 0x5EAD;
+    private const ulong LullStream = 0x1011;
 
     /// <summary>The number of nodes.</summary>
     public int Nodes { get; init; } = 3;
@@ -88,6 +89,12 @@ public sealed record NodeSimulationOptions
     public ulong ReadSeed { get; init; }
 
     /// <summary>
+    /// For how long the simulation's own clients pause together, again and again, so that faults meet quiescent groups; 0 for never. Nodes
+    /// then let groups become quiescent as early as they can.
+    /// </summary>
+    internal int LullUs { get; init; }
+
+    /// <summary>
     /// Whether nodes are upgraded to a next version, if there is one. They aren't in runs with other orders or wrong states, whose effects
     /// couldn't be distinguished from those of an upgrade.
     /// </summary>
@@ -155,6 +162,7 @@ public sealed record NodeSimulationOptions
         {
             LeasePromiseMs = options.CheckQuorum ? reads.OneOf(0, electionMin / 2, electionMin) : 0,
             ReadSeed = reads.NextUInt64(),
+            LullUs = new SeededRandom(seed ^ LullStream).Chance(250) ? 5 * options.ElectionMsMax * 1000 : 0,
         };
         return calm
             ? options

@@ -160,6 +160,7 @@ internal sealed class SimulatedStation(int number, ulong diskSeed, long wallSkew
         Shards = options.Shards,
         Upgrade = new UpgradeOptions { AutoActivate = options.ActivatesByItself },
         KnownBehaviorLevel = KnownBehaviorLevel,
+        QuiescesEagerly = options.LullUs > 0,
         Storage = new StorageOptions
         {
             Path = "/data",

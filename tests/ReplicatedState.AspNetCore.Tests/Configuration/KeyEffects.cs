@@ -55,6 +55,7 @@ internal static class KeyEffects
 
         new("advanced.enable_leased_reads", "true", e => e.Node.Raft.LeasePromiseMs, 1000),
         new("advanced.enable_read_index", "false", e => e.Node.Advanced.ReadIndex, false),
+        new("advanced.enable_quiescence", "false", e => e.Node.Advanced.Quiescence, false),
         new("advanced.enable_auto_snapshot", "false", e => e.Node.Advanced.AutoSnapshot, false),
         new("advanced.enable_auto_compaction", "false", e => e.Node.Advanced.AutoCompaction, false),
         new("advanced.drain_on_signal", "true", e => e.Configuration.Options.Advanced.DrainOnSignal, true),

@@ -158,6 +158,7 @@ public sealed class VersionActivationTests
         newcomer.Kill();
         newcomer.Machines = MachinesOf<Second>();
         newcomer.Start();
+        cluster.RunFor(100); // until it has connected, the leader knows only the earlier binary
         Assert.Equal(
             AdministrationStatus.Done,
             Await(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name)).Outcome!.Status);

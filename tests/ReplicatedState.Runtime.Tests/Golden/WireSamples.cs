@@ -64,6 +64,10 @@ internal static class WireSamples
                 return Sealed(header, ReplicaReport.Read(body).Write);
             case FrameKind.Verdict:
                 return Sealed(header, Verdict.Read(body).Write);
+            case FrameKind.NodeHeartbeat:
+                var heartbeat = new NodeHeartbeat();
+                heartbeat.Read(body);
+                return Sealed(header, heartbeat.Write);
             case FrameKind.Administration:
                 return Sealed(header, AdministrationMessage.Read(ref reader).Write);
             default:
@@ -94,6 +98,11 @@ internal static class WireSamples
             "No.");
         yield return ("wire/hello.hex", Written(FrameKind.Hello, greeting));
         yield return ("wire/welcome.hex", Written(FrameKind.Welcome, greeting));
+        yield return ("wire/hello-with-node-heartbeats.hex", Written(FrameKind.Hello, greeting with { ReadsNodeHeartbeats = true }));
+        var heartbeat = new NodeHeartbeat();
+        heartbeat.Led.Add(new GroupId(5));
+        heartbeat.Followed.Add(new GroupId(17));
+        yield return ("wire/node-heartbeat.hex", Sealed(Header(FrameKind.NodeHeartbeat), heartbeat.Write));
         Entry[] founding = Founding.FirstEntries(Cluster, "label", [greeting]);
         yield return (
             "wire/formation.hex", Sealed(Header(FrameKind.Formation), frame => FormationOffer.Write(frame, founding.AsSpan(0, 2))));

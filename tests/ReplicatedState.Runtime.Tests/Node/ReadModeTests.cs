@@ -251,14 +251,19 @@ public sealed class ReadModeTests
         TestCluster cluster = TestCluster.Formed(3);
         TestNode leader = cluster.Leader;
         TestNode follower = Follower(cluster);
-        Add(cluster, 1);
+        ulong index = Add(cluster, 1);
+        cluster.RunFor(20);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
         TestCall poison = leader.Command(Tally.Throw("io"));
-        ReadConsistency[] all = [.. Enum.GetValues<ConsistencyLevel>()
-            .Select(level => Of(level, TimeSpan.FromSeconds(100), leader.Group()!.Applied + 1))];
+        cluster.RunFor(20); // it is committed, and not applied
+        ReadConsistency[] all = [.. Enum.GetValues<ConsistencyLevel>().Select(level => Of(level, TimeSpan.FromSeconds(100), index + 1))];
         var waiting = new List<TestCall>();
         foreach (TestNode node in new[] { leader, follower })
             waiting.AddRange(all.Where(consistency => consistency.Level != ConsistencyLevel.Local)
                 .Select(consistency => node.Query(Tally.TotalOf("a"), consistency)));
+        cluster.RunFor(20); // they are confirmed
+        Assert.DoesNotContain(waiting, call => call.IsComplete);
+        cluster.Held.Release();
         cluster.RunUntil(
             () =>
                 poison.IsComplete
@@ -271,9 +276,7 @@ public sealed class ReadModeTests
             late.AddRange(all.Select(consistency => node.Query(Tally.TotalOf("a"), consistency)));
         cluster.RunUntil(() => late.All(call => call.IsComplete), withinMs: 1000);
 
-        Assert.All(late, call => Assert.Equal(ReplyStatus.MachineHalted, call.Status));
-        Assert.All(waiting, call => Assert.Contains(call.Status, new[] { ReplyStatus.MachineHalted, ReplyStatus.Ok }));
-        Assert.Contains(waiting, call => call.Status == ReplyStatus.MachineHalted);
+        Assert.All(waiting.Concat(late), call => Assert.Equal(ReplyStatus.MachineHalted, call.Status));
         cluster.AssertAllCallsEnded();
     }
 

@@ -41,6 +41,20 @@ public sealed class NodeSwarmTests
     }
 
     [Fact]
+    public void Faults_meet_quiescent_groups_when_the_clients_pause()
+    {
+        var results = new List<SimulationResult>();
+
+        new SeedRunner(first: 1, Seeds, Environment.ProcessorCount, seed => NodeSimulation.Run(seed, WithLulls)).RunAll(results.Add);
+
+        Assert.All(results, result => Assert.Null(result.Violation));
+        Assert.InRange(results.Count(result => result.SeenQuiescent > 0), Seeds / 3, Seeds);
+
+        static NodeSimulationOptions WithLulls(NodeSimulationOptions options) =>
+            options with { HeartbeatMs = options.ElectionMsMin / 5, LullUs = 5 * options.ElectionMsMax * 1000 };
+    }
+
+    [Fact]
     public void A_seed_always_gives_the_same_run_of_whole_nodes()
     {
         for (ulong seed = 20; seed <= 21; seed++)

@@ -76,6 +76,11 @@ internal sealed class CatchingUp(long settleMs)
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs - settleMs);
     }
 
+    /// <summary>The replica was quiescent until now, so nothing waited to be applied.</summary>
+    /// <param name="heardAtMs">When the leader was last heard.</param>
+    /// <param name="nowMs">The monotonic clock.</param>
+    public void OnQuiescent(long heardAtMs, long nowMs) => (_heardAtMs, _goalAtMs) = (Math.Max(_heardAtMs, heardAtMs), nowMs);
+
     /// <summary>A leader offers a snapshot. Its heartbeats don't show this lag: they commit only what this log has. Any thread.</summary>
     public void OnSnapshotOffered(ulong index) => Volatile.Write(ref _offered, index);
 

@@ -37,6 +37,13 @@ internal sealed class LogTime(
         return null;
     }
 
+    /// <summary>Whether a timer or an expiry will need an entry within a time from the last look.</summary>
+    public bool IsEntryDueWithin(long ms)
+    {
+        (long timerMs, long expiryMs) = machine.Position.Next;
+        return _clocks.MedianMs + ms >= Math.Min(timerMs, expiryMs);
+    }
+
     /// <summary>Compares the clocks, and proposes a tick if one is due.</summary>
     public void Look(long nowMs)
     {

@@ -43,6 +43,9 @@ internal sealed class MemberReports(long freshMs)
         }
     }
 
+    /// <summary>Records a sign of life that didn't pass the core.</summary>
+    public void OnHeard(RaftId member, long atMs) => _seenAtMs[member] = Math.Max(_seenAtMs.GetValueOrDefault(member), atMs);
+
     /// <summary>Whether a member was heard from recently.</summary>
     public bool IsAround(RaftId member, long nowMs) => _seenAtMs.TryGetValue(member, out long at) && nowMs - at < freshMs;
 

@@ -66,6 +66,9 @@ internal sealed class SnapshotCapture(
     /// <summary>For how many microseconds the machine was paused by the last capture.</summary>
     public long PauseUs { get; private set; }
 
+    /// <summary>True from the request for a snapshot until it is recorded or given up.</summary>
+    public bool IsPending => _isWanted || _isUnderWay;
+
     private bool IsPossible => !apply.IsSuspended && machine.IsFilled && machine.HaltReason is null
         && (machine.Applied > log.Snapshot.Index || machine.Applied == _lostIndex);
 

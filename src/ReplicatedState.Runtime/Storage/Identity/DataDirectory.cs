@@ -23,6 +23,7 @@ public sealed class DataDirectory : IDisposable
 
     private readonly IDisposable _lock;
     private readonly string _identityPath;
+    private readonly Lock _identityGate = new();
     private readonly NodeIdentityFile _identity;
 
     private DataDirectory(IDisk disk, string path, IDisposable heldLock)
@@ -61,8 +62,15 @@ public sealed class DataDirectory : IDisposable
     /// <summary>The file that reserves space for when the device is nearly full.</summary>
     internal string ReservePath => System.IO.Path.Combine(Path, "reserve");
 
-    /// <summary>Whether the file with the identity is there.</summary>
-    internal bool HasIdentity => Disk.FileExists(_identityPath);
+    /// <summary>Whether the file with the identity is there. Not every file system shows it while it is replaced. Any thread.</summary>
+    internal bool HasIdentity
+    {
+        get
+        {
+            lock (_identityGate)
+                return Disk.FileExists(_identityPath);
+        }
+    }
 
     /// <summary>Creates the directory if it is missing, and locks it.</summary>
     /// <exception cref="StorageFailedException">Another process uses it, or it can't be created.</exception>
@@ -89,7 +97,11 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Replaces the identity; durable when it returns.</summary>
-    public void WriteIdentity(NodeIdentity identity) => _identity.Write(identity);
+    public void WriteIdentity(NodeIdentity identity)
+    {
+        lock (_identityGate)
+            _identity.Write(identity);
+    }
 
     /// <summary>Unlocks the directory.</summary>
     public void Dispose() => _lock.Dispose();

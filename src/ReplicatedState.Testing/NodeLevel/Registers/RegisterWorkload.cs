@@ -207,5 +207,14 @@ internal sealed class RegisterWorkload : NodeWorkload
 
     private void PlanAct(int client, int meanUs) =>
         Simulation.Plan(
-            Simulation.Clock.NowUs + Simulation.Random.Between(1, 2 * meanUs), new NodeEvent(NodeEventKind.ClientActs, 0, 0, client));
+            AfterLull(Simulation.Clock.NowUs + Simulation.Random.Between(1, 2 * meanUs)),
+            new NodeEvent(NodeEventKind.ClientActs, 0, 0, client));
+
+    /// <summary>While there are faults, a lull follows every few seconds of calls.</summary>
+    private long AfterLull(long atUs)
+    {
+        const int BusyUs = 4_000_000;
+        long intoLullUs = (atUs % (BusyUs + Simulation.Options.LullUs)) - BusyUs;
+        return intoLullUs < 0 || !Simulation.IsFaulty ? atUs : atUs - intoLullUs + Simulation.Options.LullUs;
+    }
 }

@@ -1,14 +1,17 @@
 using System.Buffers;
 using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Tests.Node.Harness;
 
 /// <summary>Counts what a node sends.</summary>
 internal sealed class CountingTransport(ITransport inner) : ITransport
 {
-    public long Frames { get; private set; }
+    private readonly (long Frames, long Bytes)[] _byKind = new (long, long)[byte.MaxValue];
 
-    public long Bytes { get; private set; }
+    public long Frames => _byKind.Sum(kind => kind.Frames);
+
+    public long Bytes => _byKind.Sum(kind => kind.Bytes);
 
     /// <summary>What the simulated network has allocated for the frames, within the node's turns.</summary>
     public long Allocated { get; private set; }
@@ -18,6 +21,10 @@ internal sealed class CountingTransport(ITransport inner) : ITransport
 
     /// <summary>Lets a test report what only a real transport notices.</summary>
     public List<IPeerDialler> Diallers { get; } = [];
+
+    public long FramesOf(FrameKind kind) => _byKind[(int)kind].Frames;
+
+    public long BytesOf(FrameKind kind) => _byKind[(int)kind].Bytes;
 
     public void Start(ITransportReceiver receiver) => inner.Start(new Receiver(this, receiver));
 
@@ -60,8 +67,8 @@ internal sealed class CountingTransport(ITransport inner) : ITransport
 
         public bool TrySend(Lane lane, FrameBuffer frame)
         {
-            counts.Frames++;
-            counts.Bytes += frame.Length;
+            ref (long Frames, long Bytes) sent = ref counts._byKind[frame.Written.Span[4]];
+            sent = (sent.Frames + 1, sent.Bytes + frame.Length);
             long before = GC.GetAllocatedBytesForCurrentThread();
             bool isSent = inner.TrySend(lane, frame);
             counts.Allocated += GC.GetAllocatedBytesForCurrentThread() - before;

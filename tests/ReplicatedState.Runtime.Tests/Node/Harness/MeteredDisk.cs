@@ -29,7 +29,11 @@ internal sealed class MeteredDisk(IDisk inner, Space space, Action<string> onOpe
 
     public void SyncDirectory(string path) => inner.SyncDirectory(path);
 
-    public long FreeBytes(string path) => space.Free ?? inner.FreeBytes(path);
+    public long FreeBytes(string path)
+    {
+        space.Checks++;
+        return space.Free ?? inner.FreeBytes(path);
+    }
 
     public long TotalBytes(string path) => space.Total ?? inner.TotalBytes(path);
 
@@ -39,6 +43,9 @@ internal sealed class MeteredDisk(IDisk inner, Space space, Action<string> onOpe
 /// <summary>The space that a <see cref="MeteredDisk"/> reports.</summary>
 internal sealed class Space
 {
+    /// <summary>How often the node has asked for the free space.</summary>
+    public int Checks { get; set; }
+
     /// <summary>Null for the value of the underlying disk.</summary>
     public long? Free { get; set; }
 
