@@ -1,8 +1,10 @@
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 using static ReplicatedState.Runtime.Tests.Quiescence.IdleCluster;
 
@@ -162,6 +164,23 @@ public sealed class QuiescenceTests
 
             Assert.All(cluster.Nodes, node => Assert.Equal((i, true), (node.Group()!.Activity.Operations, node.Group()!.IsQuiescent)));
         }
+    }
+
+    [Fact]
+    public void The_greeting_of_a_renewed_connection_wakes_no_group()
+    {
+        TestCluster cluster = Quiescent();
+        foreach (Peer peer in cluster.Leader.Running!.RunningParts.Peers.All)
+        {
+            FrameBuffer frame = FrameBuffer.Rent();
+            Greeting own = cluster.Follower().Running!.RunningParts.Peers.Find(cluster.Leader.Group()!.Leader)!.Greeting!;
+            own.Write(FrameKind.Hello, frame, peer.Id);
+            Assert.True(peer.TrySend(Lane.Control, frame));
+        }
+
+        cluster.RunFor(5 * IntervalMs);
+
+        Assert.Equal(6, cluster.CountQuiescent());
     }
 
     [Fact]

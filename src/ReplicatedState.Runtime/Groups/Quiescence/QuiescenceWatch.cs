@@ -45,14 +45,13 @@ internal sealed class QuiescenceWatch(GroupServices services, ShardSet shards, G
         return isStuck;
     }
 
-    /// <summary>Whether anything has changed that groups read when they tick.</summary>
+    /// <summary>Whether the options, the cluster's records or the wall clock have changed. Groups read them when they tick.</summary>
     private bool HasNews(NodeOptions options, long nowMs)
     {
         News before = _seen;
-        _seen = new News(options, services.View.State, services.Handshake.Heard.Changes, services.Node.Clock.WallMs - nowMs);
+        _seen = new News(options, services.View.State, services.Node.Clock.WallMs - nowMs);
         return !ReferenceEquals(before.Options, options)
             || !ReferenceEquals(before.Records, _seen.Records)
-            || before.Greetings != _seen.Greetings
             || Math.Abs(before.WallAheadMs - _seen.WallAheadMs) > options.Raft.HeartbeatIntervalMs;
     }
 
@@ -96,5 +95,5 @@ internal sealed class QuiescenceWatch(GroupServices services, ShardSet shards, G
         return led;
     }
 
-    private readonly record struct News(NodeOptions Options, SystemState Records, int Greetings, long WallAheadMs);
+    private readonly record struct News(NodeOptions Options, SystemState Records, long WallAheadMs);
 }
