@@ -20,6 +20,9 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
     private volatile bool _isTcpUnanswered;
     private bool _hasWarned;
 
+    /// <summary>Whether the node has answered the newest attempt over gRPC, or the one that it falls back from.</summary>
+    public bool HasAnswered { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
     /// <summary>
     /// Opens a stream, sends the greeting if there is one, and waits for the node's headers. If the node refuses the stream, the first read
     /// tells why.
@@ -31,10 +34,12 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
         // An attempt that TCP used up is followed by one without it.
         int offers = _isTcpUnanswered ? 0 : OffersMax;
         _isTcpUnanswered = false;
+        HasAnswered = offers == 0;
         for (Exception? failure = null; ;)
         {
             Metadata sent = offers > 0 ? [.. headers, TcpProtocol.Upgrade] : headers;
             GrpcDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, sent, greeting, cancellation).ConfigureAwait(false);
+            HasAnswered = true;
             stream.IsFallback = offers == 0;
             if (stream.IsFallback && !Interlocked.Exchange(ref _hasWarned, true))
                 LogNoTcp(logger, address, failure is null or OperationCanceledException ? "no answer" : ConnectionFailure.Reason(failure));

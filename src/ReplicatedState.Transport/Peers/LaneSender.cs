@@ -20,6 +20,9 @@ internal sealed partial class LaneSender : IDisposable
 
     private static readonly TimeSpan DelayAfterReset = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>An attempt that fails after this long has met a host that is gone, not a port that is closed.</summary>
+    private static readonly TimeSpan SilentAttempt = TimeSpan.FromSeconds(1);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
     private readonly LaneWriter _writer;
@@ -34,7 +37,9 @@ internal sealed partial class LaneSender : IDisposable
     private readonly Lock _gate = new();
     private CancellationTokenSource? _dial;
     private int? _frameSizeMax;
+    private long _attemptBegan;
     private bool _isWaiting;
+    private bool _wasSilent;
     private bool _isRefused;
     private string? _lastFailure;
 
@@ -62,12 +67,15 @@ internal sealed partial class LaneSender : IDisposable
     /// <summary>Queues a frame. Returns false if it was dropped.</summary>
     public bool TrySend(FrameBuffer frame) => _queue.TryAdd(frame);
 
-    /// <summary>Ends the delay before the next attempt to open the lane, if there is one.</summary>
+    /// <summary>
+    /// Ends the delay before the next attempt to open the lane. After a silent attempt it also ends an unanswered one, which probably
+    /// waits for the same host.
+    /// </summary>
     public void ResetBackoff()
     {
         lock (_gate)
         {
-            if (_isWaiting)
+            if (_isWaiting || (_wasSilent && !_node.HasAnswered))
                 _dial?.Cancel();
         }
     }
@@ -140,30 +148,26 @@ internal sealed partial class LaneSender : IDisposable
                     this,
                     dial.Token).ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (dial.IsCancellationRequested && !_stop.IsCancellationRequested)
+            catch (Exception) when (dial.IsCancellationRequested && !_stop.IsCancellationRequested)
             {
-                // ResetBackoff ended the delay.
+                // ResetBackoff ended the delay or the attempt.
             }
             finally
             {
                 lock (_gate)
-                    _dial = null;
+                    (_dial, _wasSilent) = (null, false);
             }
 
             // Without this delay, two nodes that refuse each other's greetings could end each other's backoff in a tight loop.
             await Task.Delay(DelayAfterReset, _time, _stop.Token).ConfigureAwait(false);
+            _node.CloseIfUnused(); // or the next attempt would wait for the same connection
         }
-    }
-
-    private void SetWaiting(bool isWaiting)
-    {
-        lock (_gate)
-            _isWaiting = isWaiting;
     }
 
     private async ValueTask<IDialledStream> OpenAsync(CancellationToken cancellation)
     {
-        SetWaiting(false);
+        lock (_gate)
+            (_isWaiting, _attemptBegan) = (false, _time.GetTimestamp());
         try
         {
             return await GreetAsync(knowsTcp: false, cancellation).ConfigureAwait(false);
@@ -287,7 +291,8 @@ internal sealed partial class LaneSender : IDisposable
     {
         // The connection may lead to another node, whose address the name had for a while.
         _node.CloseIfUnused();
-        SetWaiting(true);
+        lock (_gate)
+            (_isWaiting, _wasSilent) = (true, _time.GetElapsedTime(_attemptBegan) >= SilentAttempt);
         string reason = ConnectionFailure.Reason(failure);
         if (!_isRefused)
             _dialler.OnNotOpened(_lane, reason);

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Grpc;
@@ -109,6 +111,47 @@ public abstract class ReconnectTests(bool isTcp) : EveryTransport(isTcp)
                 return dialler.AllUp;
             },
             "all lanes are up");
+    }
+
+    [Fact]
+    public async Task A_message_from_a_peer_ends_an_attempt_that_follows_a_silent_one()
+    {
+        var time = new FakeTimeProvider();
+        TimeSpan patience = TimeSpan.FromHours(1);
+        await using NodeHost dialling = await StartAsync(
+            configure: options => (options.Timeout, options.KeepAlive, options.EnableMultiplexing) = (patience, false, false), time: time);
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        int port = ((IPEndPoint)silent.LocalEndpoint).Port;
+        var dialler = new RecordingDialler();
+        using IPeerLink link = dialling.Transport.Connect($"127.0.0.1:{port}", dialler);
+        var unanswered = new List<Socket>();
+        await AcceptUntilAsync(3, TimeSpan.Zero);
+        time.Advance(patience);
+        await AcceptUntilAsync(6, TimeSpan.FromMilliseconds(100));
+        silent.Stop();
+        await using NodeHost peer = await StartAsync(port: port);
+        peer.Transport.Start(new RecordingReceiver());
+
+        link.Encourage();
+
+        await Wait.UntilAsync(() => Passes(TimeSpan.FromMilliseconds(1)) && dialler.AllUp, "all lanes are up");
+        unanswered.ForEach(static socket => socket.Dispose());
+
+        Task AcceptUntilAsync(int connections, TimeSpan step) => Wait.UntilAsync(
+            () =>
+            {
+                while (silent.Pending())
+                    unanswered.Add(silent.AcceptSocket());
+                return Passes(step) && unanswered.Count >= connections;
+            },
+            $"{connections} connections are open");
+
+        bool Passes(TimeSpan step)
+        {
+            time.Advance(step);
+            return true;
+        }
     }
 
     [Fact]
