@@ -1,5 +1,6 @@
 using System.Net.Security;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.Transport.Grpc;
@@ -70,6 +71,9 @@ public sealed class GrpcTransportOptions
     /// <summary>The most unanswered calls of one client stream; further ones are refused as overloaded. Default: 8,192.</summary>
     public int CallsPerStreamMax { get; set; } = 8192;
 
+    /// <inheritdoc cref="TransportSettings.ReplyBytesMax"/>
+    internal long ReplyBytesMax { get; set; } = ReplyStream.UsualBytesMax;
+
     /// <summary>
     /// The TLS settings for connections to peers: which certificates to accept and to present. Null, the default: HTTP/2 without TLS.
     /// </summary>
@@ -111,6 +115,7 @@ public sealed class GrpcTransportOptions
         ReconnectDelayMax = ReconnectDelayMax,
         LaneQueueBytesMax = LaneQueueBytesMax,
         CallsPerStreamMax = CallsPerStreamMax,
+        ReplyBytesMax = ReplyBytesMax,
         ClusterId = ClusterId,
         Security = Security,
         CompressionLevel = EnableCompression && CompressionLevel > 0 ? CompressionLevel : null,

@@ -34,6 +34,9 @@ internal sealed record TransportSettings
 
     public required int CallsPerStreamMax { get; init; }
 
+    /// <summary>The bytes of replies that may wait for one client stream.</summary>
+    public required long ReplyBytesMax { get; init; }
+
     /// <summary>The <c>cluster_id</c> that clients are told; null for none.</summary>
     public string? ClusterId { get; init; }
 

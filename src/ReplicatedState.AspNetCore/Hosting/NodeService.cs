@@ -49,6 +49,8 @@ internal sealed partial class NodeService(
         foreach (string warning in configuration.Warnings)
             LogWarning(warning);
 
+        PoolThreads.EnsureTwo();
+
         // Run the rehearsal before the node takes part in the cluster: later, it would compete with the node's own work.
         LeaderRehearsal.Run();
         node.OnFailed = OnFailed;

@@ -137,6 +137,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
             grpc.EnableCompression = transport.EnableCompression;
             grpc.CompressionLevel = transport.CompressionLevel;
             grpc.LaneQueueBytesMax = Math.Max(grpc.LaneQueueBytesMax, (int)Math.Min(int.MaxValue, 4L * transport.MaxMessageSize));
+            grpc.ReplyBytesMax = MemoryLimit.OfThisProcess.Fit(grpc.ReplyBytesMax);
         });
         services.AddSingleton(static provider => NodeFactory.Create(
             provider.GetRequiredService<NodeConfiguration>(),

@@ -20,7 +20,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         bool isAdmitted = TryAdmit(stream.Request);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, transport.Stopping);
         IRequestSink node = SinkFor(stream.Request);
-        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses);
+        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses, transport.Settings.ReplyBytesMax);
         Metadata headers = ClientProtocol.Accept(transport.Settings.MaxMessageSize);
         if (node is IClientGateway)
             headers.Add(ClientProtocol.GatewayHeader, "1");

@@ -12,18 +12,21 @@ namespace ReplicatedState.Transport.Clients;
 /// Returns the addresses of the members, to which the client can switch if this node fails. The first reply contains them, and the next one
 /// after each change.
 /// </param>
+/// <param name="queuedBytesMax">With this many bytes waiting, large results of reads are refused.</param>
 /// <remarks>
 /// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
 /// its stream is closed. This, and limits of bytes, bound the memory that replies take.
 /// </remarks>
-internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null)
+internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null, long queuedBytesMax = ReplyStream.UsualBytesMax)
 {
     /// <summary>Why a call is refused while too many bytes wait.</summary>
     public const string SlowClient = "The client reads its replies slower than it asks.";
 
+    /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
+    public const long UsualBytesMax = 32 * 1024 * 1024;
+
     /// <summary>The largest reply that also carries the members' addresses. A larger one might exceed the message size with them.</summary>
     private const int SmallReplyMax = 4096;
-    private const long QueuedBytesMax = 32 * 1024 * 1024;
     private readonly Lock _gate = new();
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
@@ -37,7 +40,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
 
     /// <summary>A command's result can't be asked for again, so it is never dropped. Further commands are refused instead.</summary>
-    public bool RefusesCommands => QueuedBytes >= 2 * QueuedBytesMax;
+    public bool RefusesCommands => QueuedBytes >= 2 * queuedBytesMax;
 
     private long QueuedBytes
     {
@@ -58,7 +61,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
                 return Admission.Submit;
 
             // A burst of calls may be read before the loop that writes the refusals gets a thread, so their number proves nothing.
-            return _unanswered <= 2L * unansweredMax || _outgoing.QueuedBytes < QueuedBytesMax ? Admission.Refuse : Admission.CloseStream;
+            return _unanswered <= 2L * unansweredMax || _outgoing.QueuedBytes < queuedBytesMax ? Admission.Refuse : Admission.CloseStream;
         }
     }
 
@@ -86,7 +89,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
-        if (reply.Body.Length > SmallReplyMax && QueuedBytes >= QueuedBytesMax)
+        if (reply.Body.Length > SmallReplyMax && QueuedBytes >= queuedBytesMax)
             Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = SlowClient });
         else
             Write(id, reply);

@@ -144,6 +144,19 @@ public sealed class LeaseReadTests
     }
 
     [Fact]
+    public void A_worker_holds_one_mebibyte_of_lease_results_and_leaves_further_queries_to_a_quorum()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: Leases);
+        Write(cluster, cluster.Leader, 1);
+
+        TestCall[] calls = [.. Enumerable.Range(0, 40).Select(_ => cluster.Leader.Query(Tally.Fill(64 * 1024), ReadConsistency.Lease))];
+        cluster.Scheduler.RunUntilIdle();
+
+        Assert.Equal(16, calls.Count(static call => call.IsComplete));
+        cluster.RunUntil(() => calls.All(static call => call is { IsComplete: true, Status: ReplyStatus.Ok }), withinMs: 50);
+    }
+
+    [Fact]
     public void No_lease_read_is_answered_during_a_leadership_transfer()
     {
         // Trap 39: once TimeoutNow is sent, its target may be elected at any time.

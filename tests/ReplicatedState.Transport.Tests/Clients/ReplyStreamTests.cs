@@ -39,11 +39,12 @@ public sealed class ReplyStreamTests
     }
 
     [Theory]
-    [InlineData(RequestKind.Query)]
-    [InlineData(RequestKind.Watch)]
-    public void Large_results_for_a_slow_client_are_refused_beyond_32_MiB_but_never_those_of_commands(RequestKind read)
+    [InlineData(RequestKind.Query, 32)]
+    [InlineData(RequestKind.Query, 3)]
+    [InlineData(RequestKind.Watch, 32)]
+    public void Large_results_for_a_slow_client_are_refused_beyond_the_limit_but_never_those_of_commands(RequestKind read, int limitMiB)
     {
-        var replies = new ReplyStream(unansweredMax: 1000);
+        var replies = new ReplyStream(unansweredMax: 1000, queuedBytesMax: limitMiB << 20);
         byte[] result = new byte[1024 * 1024];
         foreach (RequestKind kind in Enumerable.Repeat(read, 100).Append(RequestKind.Command))
         {
@@ -59,7 +60,7 @@ public sealed class ReplyStreamTests
                 (large, all) = (large + (message.Length / result.Length), all + message.Items);
         }
 
-        Assert.Equal((33, 101), (large, all));
+        Assert.Equal((limitMiB + 1, 101), (large, all));
     }
 
     [Fact]

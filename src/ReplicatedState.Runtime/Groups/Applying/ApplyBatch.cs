@@ -18,6 +18,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private const int EntriesMax = 256;
     private const long EntryBytesMax = 1024 * 1024;
     private const int BodyBytesKept = 1024 * 1024;
+    private readonly List<NodeRequest> _postponed = [];
     private readonly List<AppliedReply> _replies = [];
     private readonly List<HeldAnswer> _held = [];
     private Entry[] _entries = [];
@@ -36,6 +37,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     /// <summary>Queries that were run; the shard still has to send their replies.</summary>
     public IReadOnlyList<HeldAnswer> Held => _held;
+
+    /// <summary>Lease queries that weren't run, because the held results were large already. A quorum's answers needn't be held.</summary>
+    public IReadOnlyList<NodeRequest> Postponed => _postponed;
 
     /// <summary>The entries that were applied.</summary>
     public AppliedRun Applied => _applied;
@@ -147,6 +151,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         Reads.Clear();
         _replies.Clear();
         _held.Clear();
+        _postponed.Clear();
         if (_bodies.Capacity > BodyBytesKept)
             _bodies = new ArrayBufferWriter<byte>();
         _bodies.ResetWrittenCount();
@@ -159,6 +164,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public override void Abandon(string why)
     {
         while (NextQuery() is { } query)
+            completions.Refuse(query, ReplyStatus.NodeStopped, why);
+        foreach (NodeRequest query in _postponed)
             completions.Refuse(query, ReplyStatus.NodeStopped, why);
         foreach (HeldAnswer held in _held)
         {
@@ -191,10 +198,12 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         while (NextQuery() is { } query)
         {
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
-            if (Reads[_readBatch] is { IsByLease: true } batch)
+            if (Reads[_readBatch] is not { IsByLease: true } batch)
+                queries.Answer(query);
+            else if (_bodies.WrittenCount < BodyBytesKept)
                 Hold(query, batch.Confirmed!.Value);
             else
-                queries.Answer(query);
+                _postponed.Add(query);
             AnsweredCount++;
             long now = clock.MonotonicUs;
             if (!isInPages)

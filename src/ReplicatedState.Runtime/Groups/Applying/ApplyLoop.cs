@@ -98,6 +98,8 @@ internal sealed class ApplyLoop : IApplyObserver
                 _reads.Add(held.Query, ReadMode.Linearizable);
         }
 
+        foreach (NodeRequest query in _batch.Postponed)
+            _reads.Add(query, ReadMode.Linearizable);
         OnApplied(_batch.Applied);
         AwaitsStateHash |= _batch.Applied.OrdersStateHash;
         foreach (ReadBatch answered in _batch.Reads)

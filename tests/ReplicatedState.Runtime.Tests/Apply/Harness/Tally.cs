@@ -184,6 +184,9 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
             case ThrowId:
                 reply.Write(new byte[100_000]);
                 throw ExceptionOf(query.ReadString()!);
+            case FillId:
+                reply.Write(new byte[query.ReadInt32()]);
+                break;
             case SpeakId:
                 Speak(ref reply);
                 break;
