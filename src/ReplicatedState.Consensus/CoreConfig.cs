@@ -30,8 +30,8 @@ public sealed record CoreConfig
     public bool CheckQuorum { get; init; } = true;
 
     /// <summary>
-    /// Ticks after a restart during which the node neither votes nor campaigns; 0 where leases are off. A node whose stored term is 0
-    /// doesn't wait.
+    /// Ticks after a restart during which the node neither votes nor campaigns, except in a transfer of leadership; 0 where leases
+    /// are off. A node whose stored term is 0 doesn't wait.
     /// </summary>
     public int AbstainTicks { get; init; }
 

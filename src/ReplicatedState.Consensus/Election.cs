@@ -91,7 +91,7 @@ public sealed partial class RaftCore
             _betterVoters = 0;
         // Another message may have raised the term, so that this request wasn't ignored on arrival.
         bool isPromised = !m.LeadershipTransfer && IsPromisedElsewhere(m.From);
-        bool granted = mayVote && isUpToDate && !isPromised && _abstainTicksLeft == 0;
+        bool granted = mayVote && isUpToDate && !isPromised && (_abstainTicksLeft == 0 || m.LeadershipTransfer);
         MessageKind answer = isPreVote ? MessageKind.PreVoteResponse : MessageKind.VoteResponse;
         if (!granted)
         {

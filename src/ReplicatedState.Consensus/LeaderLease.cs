@@ -11,7 +11,7 @@ namespace ReplicatedState.Consensus;
 //   only by changes that this leader made, one at a time. The promise of the shared voter has expired when it votes.
 // - A promise holds whatever else the voter learns: it is stored apart from term, role and known leader. Only TimeoutNow ends it early.
 //   After sending TimeoutNow, the leader has no lease in its term, however late that message or the votes that it causes arrive. A restart
-//   forgets the promise, so a restarted node abstains for as long.
+//   forgets the promise, so a restarted node abstains for as long, with the same exception.
 // - Clocks are read after a message was received and before one is sent (RaftCore.Clock). OnClockStall reports a clock that stood still.
 // - No expiry time is stored. Each use computes the lease anew, under the configuration in force, so no expiry can outlive its reasons.
 public sealed partial class RaftCore

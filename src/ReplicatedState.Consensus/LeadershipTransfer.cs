@@ -20,6 +20,13 @@ public sealed partial class RaftCore
             Send(new Message { Kind = MessageKind.TransferRequest, To = _leader, Read = new ReadContext(target, 0, 0) });
     }
 
+    /// <summary>Ends a transfer before its timeout, as when the target is known to be gone. Does nothing without one.</summary>
+    public void CancelTransfer()
+    {
+        if (!_halted && !_transferTarget.IsNone)
+            AbortTransfer();
+    }
+
     private void OnTransferRequest(in Message m)
     {
         if (_role == RaftRole.Leader && Members.IsMember(m.From))
@@ -62,7 +69,8 @@ public sealed partial class RaftCore
 
     private void OnTimeoutNow(in Message m)
     {
-        if (_role != RaftRole.Follower || !MayCampaign || _abstainTicksLeft > 0)
+        // A restarted node needn't abstain: the sender has given up its lease, and those of earlier terms ended before it was elected.
+        if (_role != RaftRole.Follower || !MayCampaign)
             return;
         StartElection(leadershipTransfer: true);
     }

@@ -179,7 +179,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     public void Submit(NodeRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (_parts is not { Node.IsStopped: false } || _state is NodeState.Stopping)
+        if (_parts is not { Node.IsStopped: false })
             CallIntake.Refuse(request, ReplyStatus.NodeStopped, StopSentence);
         else
             _calls!.Submit(request);
@@ -213,7 +213,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
             request.Complete(new AdministrationOutcome(AdministrationStatus.NodeStopped, StopSentence));
     }
 
-    /// <summary>Takes no more calls, transfers leadership and stops. Returns at once.</summary>
+    /// <summary>Transfers leadership and stops. Returns at once. Commands that arrive meanwhile are redirected or refused.</summary>
     /// <param name="stopped">Called when everything is closed, on a thread of the node.</param>
     public void Stop(Action? stopped = null)
     {
@@ -232,6 +232,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
                 if (_state == NodeState.Stopping)
                     return;
                 _state = NodeState.Stopping;
+                parts.Node.IsLeaving = true;
             }
         }
 

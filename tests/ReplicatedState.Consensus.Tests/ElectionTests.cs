@@ -307,6 +307,16 @@ public sealed class ElectionTests
         Assert.Contains(cluster[3].Outbox, m => m is { Kind: MessageKind.VoteResponse, Reject: false });
     }
 
+    [Fact]
+    public void A_restarted_node_votes_in_a_transfer_of_leadership()
+    {
+        TestNode node = new TestCluster(3, config => config with { AbstainTicks = 15, PreVote = false })[3];
+
+        node.Step(VoteRequest(from: 1, to: 3, term: 2) with { LeadershipTransfer = true });
+
+        Assert.Contains(node.Outbox, m => m is { Kind: MessageKind.VoteResponse, Reject: false });
+    }
+
     private static Message VoteResponse(ulong from, ulong term) =>
         new() { Kind = MessageKind.VoteResponse, From = new RaftId(from), To = new RaftId(1), Term = term };
 

@@ -141,7 +141,7 @@ internal sealed class GroupParts
 
         Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
-        Succession = new Succession(node, view, Core, Reports, waiters);
+        Succession = new Succession(node, view, services.Peers, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Yielding = new Yielding(

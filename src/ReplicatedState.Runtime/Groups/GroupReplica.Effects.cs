@@ -1,11 +1,16 @@
 using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Groups;
 
 // Carries out the effects of the Raft core.
 internal sealed partial class GroupReplica
 {
+    /// <summary>A leader without a usable state transfers leadership too. Its queries have to go to another node.</summary>
+    private bool CanAnswerAsFollower =>
+        Parts.Machine is { IsFilled: true, HaltReason: null } && Parts.Trust.Standing == ReplicaStanding.Trusted;
+
     private void CarryOut(Effects effects)
     {
         if (effects.SoftState is { } softState)
@@ -43,7 +48,13 @@ internal sealed partial class GroupReplica
         }
 
         foreach (ReadContext failed in effects.ReadsFailed)
-            Parts.Reads.OnFailed(failed);
+        {
+            if (Parts.Proposals.IsPaused && CanAnswerAsFollower)
+                Parts.Reads.Hold(failed);
+            else
+                Parts.Reads.OnFailed(failed);
+        }
+
         foreach (SnapshotNeed need in effects.SnapshotNeeds)
         {
             Parts.Compaction.OnSending(need.Follower);
@@ -71,6 +82,8 @@ internal sealed partial class GroupReplica
         Parts.Encoding.Compare(); // must precede the first entry that this leader commits
         if (leads)
             Parts.Handover.OnElected();
+        if (_services.Node.IsLeaving)
+            Parts.Report.SendIfDue(nowMs); // ahead of the first answer, after which the new leader could choose this node
         _services.Node.OnLeadershipChanged(Publish());
     }
 }

@@ -122,6 +122,8 @@ internal sealed partial class GroupReplica
     public void Advance()
     {
         Parts.Proposals.Propose();
+        if (!Parts.Proposals.IsPaused)
+            Parts.Reads.AskHeld(_core);
         Parts.Reads.Ask(_core);
         Parts.Lease.Publish();
         while (_core.HasEffects)

@@ -35,7 +35,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private bool _wasCallAlone;
     private bool _closed;
 
-    public Shard(GroupServices services, GroupDirectory directory, int ordinal, Action handedOver, Action closedDown)
+    public Shard(GroupServices services, GroupDirectory directory, int ordinal, Action<bool> handedOver, Action closedDown)
     {
         _services = services;
         _node = services.Node;

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// The groups of a shard. A turn drives their cores, sends their messages, gives the storage thread one batch, and applies and answers
 /// while machines are quick. One thread at a time.
 /// </summary>
-internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, Action handedOver)
+internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, Action<bool> handedOver)
 {
     private readonly ShardTimer _timer = new(services.Node.Options, services.Node.Clock.MonotonicMs);
     private readonly List<GroupReplica> _groups = [];
@@ -20,6 +20,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
     private ClockReading _now;
     private bool _areAllQuiescent = true;
     private long _handOverUntilMs = long.MaxValue;
+    private bool _isHandedOver;
 
     /// <summary>When a turn is due without mail. One timer serves all groups, and an empty shard has none.</summary>
     public long NextTurnMs => Math.Min(
@@ -140,6 +141,8 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
                 continue;
             Touch(group);
             group.Step(message);
+            if (_isHandedOver && message.Kind == MessageKind.TimeoutNow)
+                HandOver(_now.MonotonicMs); // other shards have kept the node running
         }
 
         shard.Release(frame); // the cores hold their own references to the entries that they took
@@ -195,10 +198,9 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             waits |= group.Parts.Succession.Leave();
         }
 
-        if (waits && nowMs < _handOverUntilMs)
-            return;
-        _handOverUntilMs = long.MaxValue;
-        handedOver();
+        bool isHandedOver = !waits || nowMs >= _handOverUntilMs;
+        if (isHandedOver != _isHandedOver)
+            handedOver(_isHandedOver = isHandedOver);
     }
 
     private void StartGroup(ClusterGroup description)

@@ -18,7 +18,7 @@ internal sealed class ShardSet
     /// <param name="services">What the node provides.</param>
     /// <param name="groups">The groups that run on the node.</param>
     /// <param name="count">The number of shards.</param>
-    /// <param name="handedOver">Called once, when every shard has finished transferring leadership.</param>
+    /// <param name="handedOver">Called when every shard has finished transferring leadership.</param>
     /// <param name="closed">Called once, on the last shard's thread, when all are done after the node has stopped.</param>
     public ShardSet(GroupServices services, GroupDirectory groups, int count, Action handedOver, Action closed)
     {
@@ -77,9 +77,10 @@ internal sealed class ShardSet
             shard.Wake();
     }
 
-    private void OnHandedOver()
+    /// <summary>A shard has finished transferring leadership, or has got a group to transfer after that.</summary>
+    private void OnHandedOver(bool isFinished)
     {
-        if (Interlocked.Decrement(ref _toHandOver) == 0)
+        if (Interlocked.Add(ref _toHandOver, isFinished ? -1 : 1) == 0)
             _handedOver();
     }
 

@@ -60,6 +60,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Whether an operator has drained the node, so that it leads only if no other voter can. Any thread.</summary>
     public bool IsDrained { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether the node transfers its leadership in order to stop. Any thread.</summary>
+    public bool IsLeaving { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Whether the process's thread pool takes up no work, so that clients get no answers. Any thread.</summary>
     public bool IsStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

@@ -114,16 +114,20 @@ public sealed class DistanceTests
         Assert.Equal(ReplyStatus.Ok, call.Status);
     }
 
-    [Fact]
-    public void During_a_transfer_each_write_is_executed_or_told_the_next_leader()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void During_a_transfer_each_write_is_executed_or_told_the_next_leader(bool isForStop)
     {
         TestCluster cluster = Distant();
         TestNode leader = cluster.Leader;
         var calls = new List<TestCall>();
 
-        for (int ms = 0; ms < 10 * RoundTripMs; ms++)
+        for (int ms = 0; ms < 10 * RoundTripMs && leader.Running!.Status.State != NodeState.Stopped; ms++)
         {
-            if (ms == 100)
+            if (ms == 100 && isForStop)
+                leader.Running.Stop();
+            else if (ms == 100)
                 leader.Carry(GroupOperationKind.TransferLeadership);
             calls.AddRange(Write(leader, 5));
             cluster.RunFor(1);
@@ -131,11 +135,32 @@ public sealed class DistanceTests
 
         cluster.RunFor(RoundTripMs);
         Assert.Equal([ReplyStatus.Ok, ReplyStatus.NotLeader], calls.Select(static call => call.Status).Distinct());
-        Assert.All(calls, call => Assert.True(IsDone(call) || call.LeaderName == cluster.Leader.Name));
+        string successor = cluster.Nodes.Single(node => node != leader && node.Leads()).Name;
+        Assert.All(calls, call => Assert.True(IsDone(call) || call.LeaderName == successor));
     }
 
     [Fact]
-    public void Writes_that_wait_for_a_transfer_are_executed_when_it_fails_unless_their_deadline_has_passed()
+    public void During_a_transfer_each_linearizable_read_is_answered()
+    {
+        TestCluster cluster = Distant();
+        TestNode leader = cluster.Leader;
+        var reads = new List<TestCall>();
+
+        for (int ms = 0; ms < 10 * RoundTripMs; ms++)
+        {
+            if (ms == 100)
+                leader.Carry(GroupOperationKind.TransferLeadership);
+            reads.Add(leader.Query(Tally.TotalOf("a")));
+            cluster.RunFor(1);
+        }
+
+        cluster.RunFor(2 * RoundTripMs);
+        Assert.False(leader.Leads());
+        Assert.All(reads, static read => Assert.True(IsDone(read), read.Message));
+    }
+
+    [Fact]
+    public void Calls_that_wait_for_a_transfer_are_executed_when_it_fails_unless_their_deadline_has_passed()
     {
         TestCluster cluster = Distant();
         TestNode leader = cluster.Leader;
@@ -146,9 +171,12 @@ public sealed class DistanceTests
 
         TestCall patient = leader.Command(Command);
         TestCall hasty = leader.Command(Command, deadlineMs: cluster.Clock.MonotonicMs + 100);
-        cluster.RunUntil(() => patient.IsComplete);
+        TestCall patientRead = leader.Query(Tally.TotalOf("b"));
+        TestCall hastyRead = leader.Query(Tally.TotalOf("b"), deadlineMs: cluster.Clock.MonotonicMs + 100);
+        cluster.RunUntil(() => patient.IsComplete && patientRead.IsComplete);
 
         Assert.Equal((ReplyStatus.Ok, 1L, ReplyStatus.DeadlineExceeded), (patient.Status, patient.Number, hasty.Status));
+        Assert.Equal((ReplyStatus.Ok, ReplyStatus.DeadlineExceeded), (patientRead.Status, hastyRead.Status));
     }
 
     [Fact]

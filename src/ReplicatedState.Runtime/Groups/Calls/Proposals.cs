@@ -37,6 +37,9 @@ internal sealed class Proposals(
     /// <summary>True while entries of the node itself wait for the end of the turn.</summary>
     public bool HasOwn => _own.Count > 0;
 
+    /// <summary>Whether calls wait for the end of a transfer of leadership, as of the last <see cref="Propose"/>.</summary>
+    public bool IsPaused { get; private set; }
+
     /// <summary>Takes an admitted call that changes the state.</summary>
     public void Take(NodeRequest request)
     {
@@ -59,9 +62,17 @@ internal sealed class Proposals(
     public void Propose()
     {
         ProposeOwn();
-        if (_pause.Holds(_arrived.Count) || _arrived.Count == 0)
+        IsPaused = _pause.Holds(_arrived.Count);
+        if (IsPaused || _arrived.Count == 0)
             return;
         bool leads = core.Role == RaftRole.Leader;
+        if (leads && node.IsLeaving)
+        {
+            // No successor has taken over, and the node may stop before it learns the outcome.
+            Refuse(ReplyStatus.NodeStopped, node.StopSentence);
+            return;
+        }
+
         if (leads && (space.Refusal ?? memory.Refusal) is { } lack)
         {
             Refuse(ReplyStatus.Overloaded, lack);

@@ -26,6 +26,9 @@ internal sealed class ReadBatch
     /// <summary>True if one of the queries may take too long for the shard, such as one with a result in pages.</summary>
     public bool NeedsWorker { get; set; }
 
+    /// <summary>True while the question waits for the end of a transfer of leadership, to be asked again.</summary>
+    public bool IsHeld { get; set; }
+
     /// <summary>The queries.</summary>
     public List<NodeRequest> Queries { get; } = [];
 
@@ -61,5 +64,6 @@ internal sealed class ReadBatch
         IsOfSessions = false;
         EntryTerm = 0;
         NeedsWorker = false;
+        IsHeld = false;
     }
 }

@@ -4,7 +4,7 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Lets commands wait from the beginning of a transfer of leadership until the next leader is known. They are then redirected once, or
+/// Lets calls wait from the beginning of a transfer of leadership until the next leader is known. Commands are then redirected once, or
 /// proposed if the transfer has failed. Refused ones would back off for longer than a transfer takes.
 /// </summary>
 internal sealed class TransferPause(NodeContext node, RaftCore core, Completions completions)

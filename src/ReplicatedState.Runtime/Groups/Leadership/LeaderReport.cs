@@ -56,7 +56,8 @@ internal sealed class LeaderReport(
     private ReplicaReport Write(long nowMs)
     {
         string? halted = machine.WhyHalted;
-        return new ReplicaReport(group.Id, log.Snapshot.Index, space.Refusal ?? (node.IsDrained ? Succession.Drained : ""))
+        string refusal = node.IsLeaving ? Succession.Stopping : space.Refusal ?? (node.IsDrained ? Succession.Drained : "");
+        return new ReplicaReport(group.Id, log.Snapshot.Index, refusal)
         {
             Standing = halted is null ? trust.ReportedStanding : ReplicaStanding.Quarantined,
             Distrust = halted ?? trust.Sentence,

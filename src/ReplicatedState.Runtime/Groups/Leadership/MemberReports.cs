@@ -79,7 +79,7 @@ internal sealed class MemberReports(long freshMs)
     public ulong AwaitedBy(RaftId member, long nowMs) =>
         FreshOf(member, nowMs) is { Standing: ReplicaStanding.Trusted } report ? report.Since : 0;
 
-    /// <summary>Why a member takes no entries; null if it takes them, as far as known.</summary>
+    /// <summary>Why a member takes no entries or no leadership; null if it takes both, as far as known.</summary>
     public string? RefusalOf(RaftId member, long nowMs) => FreshOf(member, nowMs) is { Refusal.Length: > 0 } report ? report.Refusal : null;
 
     private ReplicaReport? FreshOf(RaftId member, long nowMs) =>

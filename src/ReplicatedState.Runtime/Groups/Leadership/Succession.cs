@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Wire;
 
@@ -8,10 +9,14 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>
 /// Transfers this group's leadership: when the node stops, when an operator asks for it, and when another member can serve better.
 /// </summary>
-internal sealed class Succession(NodeContext node, ClusterView view, RaftCore core, MemberReports reports, ProposalWaiters waiters)
+internal sealed class Succession(
+    NodeContext node, ClusterView view, PeerRegistry peers, RaftCore core, MemberReports reports, ProposalWaiters waiters)
 {
     /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
     public const string Drained = "it is drained (rsctl node undrain ends that).";
+
+    /// <summary>What a member reports while it stops. Otherwise, nodes that stop together would pass leadership back and forth.</summary>
+    public const string Stopping = "it is stopping.";
 
     /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
@@ -60,17 +65,24 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     /// <summary>
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
-    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(StepDown(IsUndrained) || core.StepDown(), reason);
+    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(StepDown(IsUndrained) || core.StepDown(Stays), reason);
 
     /// <summary>
     /// Transfers leadership because the node stops, and returns whether it should wait. The successor may need this node's vote, and
-    /// commits the commands that wait here.
+    /// commits the commands that wait here. A candidate waits too: if it wins, it has leadership to transfer.
     /// </summary>
     public bool Leave()
     {
+        if (!AnyVoterStays())
+            return false;
         if (core.Role != RaftRole.Leader)
-            return _isLeaving && (core.Status.Leader.IsNone || waiters.Count > 0);
-        return _isLeaving = HandOver("it stops");
+            return core.Role == RaftRole.Candidate || (_isLeaving && (core.Status.Leader.IsNone || waiters.Count > 0));
+
+        // A target that is still connected may be campaigning already.
+        if (!IsConnected(core.Status.TransferTarget))
+            core.CancelTransfer();
+        HandOver("it stops"); // a new leader has to hear from a voter first
+        return _isLeaving = true;
     }
 
     /// <summary>Transfers leadership for an operator. Returns null, or why that isn't possible.</summary>
@@ -136,7 +148,24 @@ internal sealed class Succession(NodeContext node, ClusterView view, RaftCore co
     }
 
     private bool StepDown(Predicate<RaftId> canLead) =>
-        core.StepDown(voter => canLead(voter) && _slightLag.KeepsUp(voter)) || core.StepDown(canLead);
+        core.StepDown(voter => Stays(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
+        || core.StepDown(voter => Stays(voter) && canLead(voter));
+
+    private bool IsConnected(RaftId member) => peers.Find(member) is { IsConnected: true };
+
+    /// <summary>The core counts a voter as active for up to an election timeout after it has gone.</summary>
+    private bool Stays(RaftId voter) => IsConnected(voter) && reports.RefusalOf(voter, core.Clock.MonotonicMs) != Stopping;
+
+    private bool AnyVoterStays()
+    {
+        foreach (RaftId voter in core.Status.Configuration.Voters)
+        {
+            if (voter != node.Identity.RaftId && Stays(voter))
+                return true;
+        }
+
+        return false;
+    }
 
     private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
 
