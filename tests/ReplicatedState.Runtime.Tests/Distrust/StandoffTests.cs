@@ -201,7 +201,7 @@ public sealed class StandoffTests : IDisposable
         cluster.RunUntil(() => third.Group()!.SnapshotIndex >= right.Group()!.StateComparison!.Index);
         third.Kill();
         third.Start();
-        right.Carry(GroupOperationKind.TransferLeadership, third.Name);
+        right.Administer(AdministrationAction.TransferLeadership, third.Name, group: TestCluster.Machine);
         cluster.Network.Heal();
 
         cluster.RunUntil(() => third.Leads());

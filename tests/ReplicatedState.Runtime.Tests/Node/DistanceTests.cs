@@ -165,7 +165,7 @@ public sealed class DistanceTests
         TestCluster cluster = Distant();
         TestNode leader = cluster.Leader;
         TestNode target = cluster.Nodes.First(node => node != leader);
-        target.Kill();
+        target.Actors.Hold(static _ => true);
         Assert.Null(leader.Carry(GroupOperationKind.TransferLeadership, target.Name).Refusal);
         cluster.RunFor(1);
 

@@ -81,6 +81,21 @@ public sealed class StoppingTests
     }
 
     [Fact]
+    public void A_transfer_to_a_node_that_has_just_gone_is_refused_without_a_pause_of_the_writes()
+    {
+        TestCluster cluster = Running(3, instances: 1);
+        TestNode gone = cluster.Nodes.First(static node => !node.Leads());
+        gone.Kill();
+        cluster.RunFor(5);
+
+        TestNode.Inspection transfer = cluster.Leader.Carry(GroupOperationKind.TransferLeadership, gone.Name);
+        TestCall write = cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => write.IsComplete, SoonMs);
+
+        Assert.Equal(($"'{gone.Name}' can't take over: it doesn't answer.", ReplyStatus.Ok), (transfer.Refusal, write.Status));
+    }
+
+    [Fact]
     public void A_leader_that_stops_without_a_successor_takes_no_command()
     {
         TestCluster cluster = Running(1, instances: 1);

@@ -105,9 +105,12 @@ internal sealed class Succession(
             return $"'{targetName}' is no voter of the group.";
         if (WhyUnfit(target) is { } trouble)
             return $"'{targetName}' can't take over: {trouble}";
-        isPassing = _graveLag.Lags(target);
-        if (isPassing)
+        isPassing = true;
+        if (!IsConnected(target))
+            return $"'{targetName}' can't take over: it doesn't answer.";
+        if (_graveLag.Lags(target))
             return $"'{targetName}' can't take over: it hasn't applied its log, or doesn't answer. Try again when it has caught up.";
+        isPassing = false;
         TransferTo(target, Reason);
         return null;
     }
