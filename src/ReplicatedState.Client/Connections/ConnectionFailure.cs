@@ -9,6 +9,9 @@ namespace ReplicatedState.Client.Connections;
 /// <summary>Describes for users why a node is unreachable.</summary>
 internal static class ConnectionFailure
 {
+    /// <summary>The code of HTTP/2 with which a server that stops ends its connections.</summary>
+    private const long NoError = 0;
+
     /// <summary>Whether an exception is one by which a stream of some transport reports its end.</summary>
     public static bool IsOne(Exception failure) => failure is RpcException or HttpRequestException or OperationCanceledException
         or IOException or SocketException or AuthenticationException or InvalidDataException or InvalidOperationException;
@@ -45,6 +48,9 @@ internal static class ConnectionFailure
                     return "there is no network route to the host";
                 case SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutRejectedException or TimeoutException:
                     return "the node didn't answer in time";
+                case HttpProtocolException { ErrorCode: NoError } or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }:
+                case HttpRequestException { InnerException: HttpProtocolException { ErrorCode: NoError } }:
+                    return "the node closed the connection";
                 case HttpIOException { HttpRequestError: HttpRequestError.HttpProtocolError } silent
                     when silent.Message.Contains("ping", StringComparison.Ordinal):
                 case HttpRequestException { HttpRequestError: HttpRequestError.HttpProtocolError } unanswered

@@ -50,7 +50,9 @@ internal sealed class LaneWriter(Lane lane, LaneQueue queue, TransportSettings o
             if (!ConnectionFailure.IsOne(e))
                 stream.Dispose();
             message.Clear();
-            return ConnectionFailure.Reason(e);
+
+            // A reading side that has ended first has the reason, and has cancelled this write.
+            return serving.IsCancellationRequested && ConnectionFailure.IsOne(e) ? null : ConnectionFailure.Reason(e);
         }
     }
 }
