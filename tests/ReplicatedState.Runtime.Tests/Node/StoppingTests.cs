@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -93,6 +94,29 @@ public sealed class StoppingTests
         cluster.RunUntil(() => write.IsComplete, SoonMs);
 
         Assert.Equal(($"'{gone.Name}' can't take over: it doesn't answer.", ReplyStatus.Ok), (transfer.Refusal, write.Status));
+    }
+
+    [Fact]
+    public void An_ordered_transfer_waits_for_a_node_that_has_reported_its_stop_and_restarts()
+    {
+        TestCluster cluster = Running(3, instances: 1, shards: 2);
+        TestNode leader = cluster.Leader;
+        TestNode target = cluster.Nodes.First(node => node != leader);
+        target.Actors.Hold(static name => name == "shard 0");
+        target.Running!.Stop();
+        cluster.RunFor(Raft.HeartbeatIntervalMs);
+        TestNode.Inspection early = leader.Carry(GroupOperationKind.TransferLeadership, target.Name);
+        cluster.RunFor(1);
+        Assert.EndsWith("it is stopping.", early.Refusal, StringComparison.Ordinal);
+
+        TestNode.Order order = leader.Administer(AdministrationAction.TransferLeadership, target.Name, group: TestCluster.Machine);
+        cluster.RunFor(1);
+        target.Actors.Release();
+        cluster.RunUntil(() => HasStopped(target));
+        target.Start();
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Equal((AdministrationStatus.Done, true), (order.Outcome!.Status, target.Leads()));
     }
 
     [Fact]

@@ -103,14 +103,13 @@ internal sealed class Succession(
             return "This node leads already.";
         if (!core.Status.Configuration.IsVoter(target))
             return $"'{targetName}' is no voter of the group.";
-        if (WhyUnfit(target) is { } trouble)
+        string? unfit = WhyUnfit(target);
+        if ((unfit ?? WhyNotReady(target)) is { } trouble)
+        {
+            isPassing = unfit is null or Stopping; // the report of a stop outlasts a quick restart
             return $"'{targetName}' can't take over: {trouble}";
-        isPassing = true;
-        if (!IsConnected(target))
-            return $"'{targetName}' can't take over: it doesn't answer.";
-        if (_graveLag.Lags(target))
-            return $"'{targetName}' can't take over: it hasn't applied its log, or doesn't answer. Try again when it has caught up.";
-        isPassing = false;
+        }
+
         TransferTo(target, Reason);
         return null;
     }
@@ -153,6 +152,11 @@ internal sealed class Succession(
     private bool StepDown(Predicate<RaftId> canLead) =>
         core.StepDown(voter => Stays(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
         || core.StepDown(voter => Stays(voter) && canLead(voter));
+
+    private string? WhyNotReady(RaftId member) =>
+        !IsConnected(member) ? "it doesn't answer."
+        : _graveLag.Lags(member) ? "it hasn't applied its log, or doesn't answer. Try again when it has caught up."
+        : null;
 
     private bool IsConnected(RaftId member) => peers.Find(member) is { IsConnected: true };
 
