@@ -12,7 +12,7 @@ using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests;
 
-/// <summary>A write fails for lack of memory, while its connection stays intact.</summary>
+/// <summary>A write fails, as for lack of memory, while its connection stays intact.</summary>
 public sealed class FailedWriteTests
 {
     private readonly TransportSettings _settings = new GrpcTransportOptions().ToSettings(TimeProvider.System);
@@ -33,6 +33,20 @@ public sealed class FailedWriteTests
     }
 
     [Fact]
+    public async Task A_write_that_the_end_of_the_reading_side_has_cancelled_gives_no_reason_of_its_own()
+    {
+        using var stream = new StarvedStream { Failure = new RpcException(Status.DefaultCancelled) };
+        var queue = new LaneQueue(_settings);
+        queue.Open(_settings.MaxMessageSize);
+        queue.Resume();
+        Assert.True(queue.TryAdd(Frame.Of("entries"u8)));
+
+        Task<string?> writing = new LaneWriter(Lane.Bulk, queue, _settings).RunAsync(stream, null, new CancellationToken(canceled: true));
+
+        Assert.Null(await writing.WaitAsync(Wait.Limit));
+    }
+
+    [Fact]
     public async Task A_node_ends_the_clients_stream_instead_of_taking_calls_that_it_never_answers()
     {
         using var stream = new StarvedStream();
@@ -45,6 +59,8 @@ public sealed class FailedWriteTests
     /// <summary>Receives one call and then nothing. Every write fails.</summary>
     private sealed class StarvedStream : IDialledStream, IAcceptedStream
     {
+        public Exception Failure { get; init; } = new InsufficientMemoryException("No memory.");
+
         public bool IsDisposed { get; private set; }
 
         public string Transport => "starved";
@@ -65,8 +81,7 @@ public sealed class FailedWriteTests
             return false;
         }
 
-        public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation) =>
-            throw new InsufficientMemoryException("No memory.");
+        public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation) => throw Failure;
 
         public Task WriteHeadersAsync(Metadata headers) => Task.CompletedTask;
 

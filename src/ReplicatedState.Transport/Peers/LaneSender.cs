@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Polly;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Tcp;
@@ -18,11 +17,6 @@ internal sealed partial class LaneSender : IDisposable
     /// <summary>A lane that fell back to gRPC tries TCP again after this many of the longest delays between two dials.</summary>
     private const int FallbackDelays = 15;
 
-    private static readonly TimeSpan DelayAfterReset = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>An attempt that fails after this long has met a host that is gone, not a port that is closed.</summary>
-    private static readonly TimeSpan SilentAttempt = TimeSpan.FromSeconds(1);
-
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
     private readonly LaneWriter _writer;
@@ -33,13 +27,8 @@ internal sealed partial class LaneSender : IDisposable
     private readonly TransportSettings _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly ResiliencePipeline _dialling;
-    private readonly Lock _gate = new();
-    private CancellationTokenSource? _dial;
+    private readonly Redial _redial;
     private int? _frameSizeMax;
-    private long _attemptBegan;
-    private bool _isWaiting;
-    private bool _wasSilent;
     private bool _isRefused;
     private string? _lastFailure;
 
@@ -54,7 +43,7 @@ internal sealed partial class LaneSender : IDisposable
         _logger = logger;
         _queue = new LaneQueue(options);
         _writer = new LaneWriter(lane, _queue, options);
-        _dialling = Redial.Pipeline(options, _time, OnDialFailed);
+        _redial = new Redial(node, options, OpenAsync, OnDialFailed);
     }
 
     /// <summary>Keeps the lane open until disposed.</summary>
@@ -67,18 +56,8 @@ internal sealed partial class LaneSender : IDisposable
     /// <summary>Queues a frame. Returns false if it was dropped.</summary>
     public bool TrySend(FrameBuffer frame) => _queue.TryAdd(frame);
 
-    /// <summary>
-    /// Ends the delay before the next attempt to open the lane. After a silent attempt it also ends an unanswered one, which probably
-    /// waits for the same host.
-    /// </summary>
-    public void ResetBackoff()
-    {
-        lock (_gate)
-        {
-            if (_isWaiting || (_wasSilent && !_node.HasAnswered))
-                _dial?.Cancel();
-        }
-    }
+    /// <inheritdoc cref="Redial.Reset"/>
+    public void ResetBackoff() => _redial.Reset();
 
     /// <summary>Closes the lane permanently.</summary>
     public void Dispose()
@@ -114,7 +93,7 @@ internal sealed partial class LaneSender : IDisposable
     /// <summary>Opens the lane, and serves it until it is down.</summary>
     private async Task RunOnceAsync()
     {
-        IDialledStream stream = await DialAsync().ConfigureAwait(false);
+        IDialledStream stream = await _redial.DialAsync(_stop.Token).ConfigureAwait(false);
         LogUp(_logger, Level, _lane, _address, stream.Transport);
         _lastFailure = null;
         (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
@@ -133,41 +112,8 @@ internal sealed partial class LaneSender : IDisposable
         await Task.Delay(_options.ReconnectDelay, _time, _stop.Token).ConfigureAwait(false);
     }
 
-    /// <summary>Tries to open a stream until it succeeds, with increasing delays. <see cref="ResetBackoff"/> resets the delay.</summary>
-    private async Task<IDialledStream> DialAsync()
-    {
-        while (true)
-        {
-            using var dial = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            lock (_gate)
-                _dial = dial;
-            try
-            {
-                return await _dialling.ExecuteAsync(
-                    static async (lane, cancellation) => await lane.OpenAsync(cancellation).ConfigureAwait(false),
-                    this,
-                    dial.Token).ConfigureAwait(false);
-            }
-            catch (Exception) when (dial.IsCancellationRequested && !_stop.IsCancellationRequested)
-            {
-                // ResetBackoff ended the delay or the attempt.
-            }
-            finally
-            {
-                lock (_gate)
-                    (_dial, _wasSilent) = (null, false);
-            }
-
-            // Without this delay, two nodes that refuse each other's greetings could end each other's backoff in a tight loop.
-            await Task.Delay(DelayAfterReset, _time, _stop.Token).ConfigureAwait(false);
-            _node.CloseIfUnused(); // or the next attempt would wait for the same connection
-        }
-    }
-
     private async ValueTask<IDialledStream> OpenAsync(CancellationToken cancellation)
     {
-        lock (_gate)
-            (_isWaiting, _attemptBegan) = (false, _time.GetTimestamp());
         try
         {
             return await GreetAsync(knowsTcp: false, cancellation).ConfigureAwait(false);
@@ -289,10 +235,6 @@ internal sealed partial class LaneSender : IDisposable
 
     private void OnDialFailed(Exception failure)
     {
-        // The connection may lead to another node, whose address the name had for a while.
-        _node.CloseIfUnused();
-        lock (_gate)
-            (_isWaiting, _wasSilent) = (true, _time.GetElapsedTime(_attemptBegan) >= SilentAttempt);
         string reason = ConnectionFailure.Reason(failure);
         if (!_isRefused)
             _dialler.OnNotOpened(_lane, reason);
