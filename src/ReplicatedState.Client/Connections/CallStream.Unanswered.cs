@@ -6,6 +6,7 @@ namespace ReplicatedState.Client.Connections;
 internal sealed partial class CallStream
 {
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan SweepIntervalMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
     private static readonly Action<object?, CancellationToken> OnCancelled = static (state, token) =>
@@ -23,8 +24,40 @@ internal sealed partial class CallStream
     private readonly List<ulong> _overdue = [];
     private readonly ITimer _sweep;
     private long _silentAt;
-    private bool _sweeping;
+    private long _sweepAt = long.MaxValue;
+    private bool _sweepsSoon;
+    private int _watches;
     private int _abandoned;
+
+    /// <summary>Whether a call waits that the node should answer at once. A watch waits for an event, so silence is normal.</summary>
+    private bool AwaitsReply => _pending.Count > _watches;
+
+    private void Add(PendingReply pending)
+    {
+        if (!AwaitsReply)
+            RestartSilence();
+        _pending.Add(pending.Id, pending);
+        if (pending.Kind == ClientCallKind.Watch)
+            _watches++;
+        if (!_sweepsSoon && (AwaitsReply || pending.Deadline < _sweepAt))
+            PlanSweep(pending.Deadline);
+    }
+
+    private PendingReply? Remove(ulong id)
+    {
+        if (_pending.Remove(id, out PendingReply? pending) && pending.Kind == ClientCallKind.Watch)
+            _watches--;
+        return pending;
+    }
+
+    /// <summary>Watches alone need no sweep before their first deadline, so a client that only watches stays at rest.</summary>
+    private void PlanSweep(long firstDeadline)
+    {
+        long soon = After(SweepInterval);
+        _sweepsSoon = AwaitsReply || firstDeadline <= soon;
+        _sweepAt = _sweepsSoon ? soon : Math.Min(firstDeadline, After(SweepIntervalMax));
+        _sweep.Change(SweepInterval + _time.GetElapsedTime(soon, _sweepAt), Timeout.InfiniteTimeSpan);
+    }
 
     /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
     private bool TryWithdraw(PendingReply pending)
@@ -56,7 +89,7 @@ internal sealed partial class CallStream
         {
             if (!IsWaiting(pending))
                 return;
-            _pending.Remove(pending.Id);
+            Remove(pending.Id);
             NoteAbandoned(pending.Id);
             isWithdrawn = TryWithdraw(pending);
         }
@@ -76,41 +109,41 @@ internal sealed partial class CallStream
         _outgoing.DropUnwanted(_pending);
     }
 
-    /// <summary>Restarts the measurement of the node's silence: it has sent data, or no call was waiting until now.</summary>
+    /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
     private void RestartSilence() => _silentAt = After(SilenceThreshold);
 
     private long After(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
 
     private void Sweep()
     {
-        bool isSilent = false;
+        bool isSilent;
         lock (_gate)
         {
             long now = _time.GetTimestamp();
+            long firstDeadline = long.MaxValue;
             foreach ((ulong id, PendingReply pending) in _pending)
             {
                 if (pending.Deadline <= now)
                     _overdue.Add(id);
                 else
-                    isSilent |= pending.Kind != ClientCallKind.Watch; // a watch waits for an event, so silence is normal
+                    firstDeadline = Math.Min(firstDeadline, pending.Deadline);
             }
-
-            isSilent &= now >= _silentAt;
-            if (isSilent)
-                _silentAt = After(SilenceRepeat);
 
             foreach (ulong id in _overdue)
             {
-                _pending.Remove(id, out PendingReply? pending);
+                PendingReply? pending = Remove(id);
                 NoteAbandoned(id);
                 // The call's bytes may still be queued and be sent later, so only Lost is correct.
                 pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
             }
 
             _overdue.Clear();
-            _sweeping = _pending.Count > 0 && !IsClosed;
-            if (_sweeping)
-                _sweep.Change(SweepInterval, Timeout.InfiniteTimeSpan);
+            isSilent = AwaitsReply && now >= _silentAt;
+            if (isSilent)
+                _silentAt = After(SilenceRepeat);
+            (_sweepsSoon, _sweepAt) = (false, long.MaxValue);
+            if (_pending.Count > 0)
+                PlanSweep(firstDeadline);
         }
 
         if (isSilent)

@@ -1,0 +1,85 @@
+using Grpc.Core;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Connections;
+
+// Encodes calls into batches, and writes those to the stream.
+internal sealed partial class CallStream
+{
+    private ulong Append(in ClientRequest request)
+    {
+        // The id is used up only when the call has its memory. After a gap in the ids, a call that was sent could end as not sent.
+        ulong id = _lastId + 1;
+        int size = ClientRequestCodec.Measure(id, request);
+        var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
+        writer.Frame(ClientProtocol.BatchItem, size);
+        ClientRequestCodec.Write(ref writer, id, request);
+        return _lastId = id;
+    }
+
+    private async Task WriteAsync(IDialledStream writer)
+    {
+        try
+        {
+            while (true)
+            {
+                WireMessage? message;
+                bool isLast;
+                lock (_gate)
+                {
+                    if (IsClosed)
+                        return;
+                    message = _outgoing.Take();
+                    isLast = _retired;
+                }
+
+                if (message is null && isLast)
+                {
+                    await writer.CompleteAsync().ConfigureAwait(false);
+                    return;
+                }
+
+                if (message is null)
+                {
+                    await _signal.WaitAsync().ConfigureAwait(false);
+                    continue;
+                }
+
+                using (message)
+                {
+                    if (message.Length > _messageSizeMax)
+                        Refuse(message);
+                    else
+                        await writer.WriteAsync(message).ConfigureAwait(false);
+                }
+            }
+        }
+        catch (Exception e)
+        {
+            // A write can notice the end of a connection before gRPC does, and then reports it as an HTTP error. The reading side notices
+            // the same end and leaves its loop by itself, with the node's message. A write to a call that is over lacks that message.
+            if (e is not RpcException { Status.Detail.Length: 0 })
+                End(ConnectionFailure.Reason(e));
+        }
+    }
+
+    /// <summary>
+    /// Refuses a message that is larger than the node accepts. Such a message contains a single call, because calls are never batched up to
+    /// that size.
+    /// </summary>
+    private void Refuse(WireMessage message)
+    {
+        var batch = new ProtoReader(message.Bytes);
+        batch.TryReadField(out _);
+        ulong id = ClientRequestFields.Parse(batch.Bytes()).Id;
+        PendingReply? pending;
+        lock (_gate)
+            pending = Remove(id);
+        pending?.Settle(new EndpointReply
+        {
+            Status = ReplyStatus.PayloadTooLarge,
+            Message = $"The encoded call has {message.Length} bytes; "
+                + $"the node accepts at most {_messageSizeMax - ClientRequestCodec.OverheadMax} (transport.max_message_size).",
+        });
+    }
+}

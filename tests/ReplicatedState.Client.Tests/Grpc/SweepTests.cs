@@ -1,0 +1,106 @@
+using Microsoft.Extensions.Time.Testing;
+using ReplicatedState.Client.Connections;
+
+namespace ReplicatedState.Client.Tests.Grpc;
+
+/// <summary>The timer with which a stream notices overdue calls and a silent node.</summary>
+public sealed class SweepTests : IDisposable
+{
+    private readonly CountingTime _time = new();
+    private readonly CallStream _stream;
+    private int _silences;
+
+    public SweepTests() => _stream = new CallStream(_time, resultSizeMax: 1024, onSilence: () => _silences++);
+
+    public void Dispose() => _stream.Dispose();
+
+    [Fact]
+    public async Task Watches_wake_the_client_only_at_their_deadlines()
+    {
+        Task<EndpointReply> late = Send(ClientCallKind.Watch, timeoutMs: 20_000);
+        Task<EndpointReply> early = Send(ClientCallKind.Watch, timeoutMs: 10_000);
+
+        Pass(9_990);
+        Assert.Equal(0, _time.Callbacks);
+        Pass(10);
+        await AssertLostAsync(early);
+        Pass(10_000);
+        await AssertLostAsync(late);
+        Pass(120_000);
+
+        Assert.Equal((2, 0), (_time.Callbacks, _silences));
+    }
+
+    [Fact]
+    public async Task A_call_beside_a_watch_times_out_in_time_and_the_client_rests_again()
+    {
+        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000);
+        Pass(5_000);
+        Task<EndpointReply> query = Send(ClientCallKind.Query, timeoutMs: 300);
+
+        Pass(400);
+        await AssertLostAsync(query);
+        int callbacks = _time.Callbacks;
+        Pass(30_000);
+
+        Assert.Equal(callbacks, _time.Callbacks);
+    }
+
+    /// <summary>Otherwise the client looks for another leader, and ends its calls to a healthy follower.</summary>
+    [Fact]
+    public void The_wait_of_a_watch_does_not_count_as_silence_for_a_later_call()
+    {
+        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000);
+        Pass(5_000);
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
+
+        Pass(900);
+        Assert.Equal(0, _silences);
+        Pass(200);
+        Assert.Equal(1, _silences);
+    }
+
+    [Fact]
+    public async Task A_node_is_found_silent_after_a_watch_was_cancelled()
+    {
+        using var watcher = new CancellationTokenSource();
+        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000, watcher.Token);
+        await watcher.CancelAsync();
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
+
+        Pass(1_100);
+
+        Assert.Equal(1, _silences);
+    }
+
+    private static async Task AssertLostAsync(Task<EndpointReply> call) =>
+        Assert.Equal(Delivery.Lost, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
+
+    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default)
+    {
+        var request = new ClientRequest { Kind = kind, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
+        Assert.True(_stream.TrySend(request, cancellation, out ValueTask<EndpointReply> reply));
+        return reply.AsTask();
+    }
+
+    private void Pass(int milliseconds)
+    {
+        for (int passed = 0; passed < milliseconds; passed += 10)
+            _time.Advance(TimeSpan.FromMilliseconds(10));
+    }
+
+    private sealed class CountingTime : FakeTimeProvider
+    {
+        public int Callbacks { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => base.CreateTimer(
+            given =>
+            {
+                Callbacks++;
+                callback(given);
+            },
+            state,
+            dueTime,
+            period);
+    }
+}
