@@ -19,7 +19,8 @@ internal sealed partial class BackupSchedule(
     IBackupTarget? registered = null) : BackgroundService
 {
     private const long RepeatMsMax = 60_000;
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    private const long LookMsMin = 250;
+    private const long LookMsMax = 5000;
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
 
     private readonly BackupSection _options = configuration.Options.Backup;
@@ -43,13 +44,16 @@ internal sealed partial class BackupSchedule(
 
     private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMsMax);
 
+    /// <summary>Each look wakes the thread pool of an idle node. Until a backup is due, only a step of the wall clock needs one.</summary>
+    private TimeSpan LookDelay => TimeSpan.FromMilliseconds(Math.Clamp(IntervalMs - (AgeMs ?? IntervalMs), LookMsMin, LookMsMax));
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         while (_target is not null && !stoppingToken.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(LookInterval, TimeProvider.System, stoppingToken).ConfigureAwait(false);
+                await Task.Delay(LookDelay, TimeProvider.System, stoppingToken).ConfigureAwait(false);
                 if (clock.MonotonicMs >= _retryAtMs && IsDue())
                     await AttemptAsync(_target, stoppingToken).ConfigureAwait(false);
             }

@@ -25,17 +25,16 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     private HealthSection Options => live.Current.Health;
 
     /// <summary>Why the process should be restarted; null if it shouldn't. This never depends on other nodes.</summary>
-    public string? LivenessFailure() =>
-        health.LivenessFailure() ?? (Options.Enabled && _history.Stalls >= Options.UnhealthyThreshold ? LoopStall(node.Status) : null);
+    public string? LivenessFailure() => LivenessFailure(node.Status);
 
     /// <summary>Why calls should go to other nodes at this moment; null if this node can take them.</summary>
-    public string? ReadinessFailure()
+    public string? ReadinessFailure() => ReadinessFailure(node.Status);
+
+    /// <summary>Both answers from one status, which is costly with many groups.</summary>
+    public (bool IsLive, bool IsReady) Probe()
     {
         NodeStatus status = node.Status;
-        string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure();
-        if (failure is null)
-            _wasReady = true;
-        return failure;
+        return (LivenessFailure(status) is null, ReadinessFailure(status) is null);
     }
 
     /// <summary>Why the node isn't ready, or hasn't been so for long enough; null if it is healthy.</summary>
@@ -62,12 +61,13 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     public void Check()
     {
         Checking?.Invoke();
-        string? failure = ReadinessFailure();
+        NodeStatus status = node.Status;
+        string? failure = ReadinessFailure(status);
         // A start may take long, so failures count only once the node has been ready.
         if (!_wasReady)
             return;
         HealthHistory before = _history;
-        _history = Options.Enabled ? before.After(failure, LoopStall(node.Status) is not null, Options) : new HealthHistory();
+        _history = Options.Enabled ? before.After(failure, LoopStall(status) is not null, Options) : new HealthHistory();
         if (!Options.Enabled || (before.Unhealthy is null) == (_history.Unhealthy is null))
             return;
         if (failure is null)
@@ -91,6 +91,17 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
         {
             // A host that is disposed without being stopped would log this as a failure.
         }
+    }
+
+    private string? LivenessFailure(NodeStatus status) => NodeHealth.LivenessFailure(status)
+        ?? (Options.Enabled && _history.Stalls >= Options.UnhealthyThreshold ? LoopStall(status) : null);
+
+    private string? ReadinessFailure(NodeStatus status)
+    {
+        string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure(status);
+        if (failure is null)
+            _wasReady = true;
+        return failure;
     }
 
     [LoggerMessage(130, LogLevel.Warning, "The node is unhealthy: {Reason}")]

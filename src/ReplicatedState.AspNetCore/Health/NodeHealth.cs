@@ -21,16 +21,12 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
     /// Returns why the process should be restarted; null if it shouldn't. This never depends on other nodes, because restarting this node
     /// wouldn't bring them back.
     /// </summary>
-    public string? LivenessFailure()
-    {
-        NodeStatus status = node.Status;
-        return status.State is NodeState.Failed or NodeState.Stopped ? status.Failure?.Sentence ?? "The node has stopped." : null;
-    }
+    public static string? LivenessFailure(NodeStatus status) =>
+        status.State is NodeState.Failed or NodeState.Stopped ? status.Failure?.Sentence ?? "The node has stopped." : null;
 
     /// <summary>Returns why calls should go to other nodes; null if this node can take them.</summary>
-    public string? ReadinessFailure()
+    public string? ReadinessFailure(NodeStatus status)
     {
-        NodeStatus status = node.Status;
         if (status.State != NodeState.Running)
             return status.Failure?.Sentence ?? status.WaitReason ?? $"The node is {status.State.ToString().ToLowerInvariant()}.";
         if ((status.WaitReason ?? status.LowSpace) is { } trouble)

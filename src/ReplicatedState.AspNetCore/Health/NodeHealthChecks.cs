@@ -2,7 +2,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace ReplicatedState.AspNetCore.Health;
 
-/// <summary>Reports <see cref="HealthMonitor.LivenessFailure"/> as an ASP.NET Core health check, tagged <c>live</c>.</summary>
+/// <summary>Reports <see cref="HealthMonitor.LivenessFailure()"/> as an ASP.NET Core health check, tagged <c>live</c>.</summary>
 internal sealed class LivenessCheck(HealthMonitor health) : IHealthCheck
 {
     /// <inheritdoc/>
@@ -10,7 +10,7 @@ internal sealed class LivenessCheck(HealthMonitor health) : IHealthCheck
         Task.FromResult(health.LivenessFailure() is { } reason ? HealthCheckResult.Unhealthy(reason) : HealthCheckResult.Healthy());
 }
 
-/// <summary>Reports <see cref="HealthMonitor.ReadinessFailure"/> as an ASP.NET Core health check, tagged <c>ready</c>.</summary>
+/// <summary>Reports <see cref="HealthMonitor.ReadinessFailure()"/> as an ASP.NET Core health check, tagged <c>ready</c>.</summary>
 internal sealed class ReadinessCheck(HealthMonitor health) : IHealthCheck
 {
     /// <inheritdoc/>

@@ -136,8 +136,11 @@ public sealed class ProbeTests
         await node.ReadyAsync();
         using var channel = GrpcChannel.ForAddress($"http://{node.PeerAddress}");
         var health = new Grpc.Health.V1.Health.HealthClient(channel);
+        AsyncServerStreamingCall<HealthCheckResponse> leaving = health.Watch(new());
+        Assert.True(await leaving.ResponseStream.MoveNext());
         using AsyncServerStreamingCall<HealthCheckResponse> watch = health.Watch(new(), deadline: DateTime.UtcNow + Eventually.Patience);
         Assert.Equal("Serving", await NextAsync());
+        leaving.Dispose(); // it has begun the timer that watches share
 
         node.Computer.Free = 1;
         Assert.Equal("NotServing", await NextAsync());
