@@ -39,7 +39,7 @@ public sealed class CompressionTests
         Assert.Empty(pair.Dialler.Disconnects);
     }
 
-    /// <summary>Compressing noise allocates at least its size, which shows the thread that did it.</summary>
+    /// <summary>Compressing noise allocates about its size, which shows the thread that did it.</summary>
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -47,7 +47,7 @@ public sealed class CompressionTests
     {
         await using PeerPair pair = await PeerPair.ConnectAsync(options => options.EnableCompression = true, isTcp);
         byte[] noise = new byte[2_000_000];
-        new Random(1).NextBytes(noise);
+        new Random(1).NextBytes(noise.AsSpan(200_000)); // it shrinks a little, so every frame is compressed
 
         for (int sent = 1; sent <= 3; sent++)
         {
@@ -69,6 +69,28 @@ public sealed class CompressionTests
         Assert.True(deflater.Deflate(Message(new byte[500], new byte[500])).IsEmpty);
         Assert.True(deflater.Deflate(Message(noise)).IsEmpty);
         Assert.InRange(deflater.Deflate(Message(new byte[600], new byte[600])).Length, 1, 100);
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    [InlineData(4, 3)]
+    [InlineData(16, 15)]
+    [InlineData(160, 15)]
+    [InlineData(170, 5)]
+    public void After_messages_that_dont_shrink_up_to_fifteen_are_sent_without_an_attempt(int noisy, int skipped)
+    {
+        using var deflater = new FrameDeflater(level: 6);
+        byte[] noise = new byte[10_000];
+        new Random(1).NextBytes(noise);
+        for (int i = 0; i < noisy; i++)
+            deflater.Deflate(Message(noise));
+
+        bool[] areDeflated = [.. Enumerable.Range(0, 40).Select(_ => !deflater.Deflate(Message(new byte[noise.Length])).IsEmpty)];
+        deflater.Deflate(Message(noise));
+
+        Assert.Equal(Enumerable.Range(0, 40).Select(i => i >= skipped), areDeflated);
+        Assert.False(deflater.Deflate(Message(new byte[noise.Length])).IsEmpty);
     }
 
     [Fact]
