@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Text;
+using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
@@ -56,6 +57,33 @@ public sealed class FramingTests
         using var answer = new StreamReader(client.GetStream(), Encoding.Latin1);
         Assert.Contains(reason, await answer.ReadToEndAsync().WaitAsync(Wait.Limit), StringComparison.Ordinal);
         Assert.DoesNotContain(host.Log.Lines, static line => line.Level >= Microsoft.Extensions.Logging.LogLevel.Error);
+    }
+
+    [Theory]
+    [InlineData("/replicatedstate.client.v1.StateMachines/Call")]
+    [InlineData("/replicatedstate.peer.v1.Peer/Control")]
+    [InlineData("/replicatedstate.peer.v1.Peer/Bulk")]
+    public async Task Random_bytes_in_intact_frames_only_end_their_stream_with_a_status(string path)
+    {
+        await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo(), isTcp: true);
+        host.Transport.Start(new RecordingReceiver());
+        byte[] headers = Encode(TcpFrameKind.Headers, TcpProtocol.Encode([new("path", path)]).Bytes.ToArray());
+        byte[] greeting = Encode(TcpFrameKind.Message, path == ClientProtocol.Call.Path ? [] : [10, 1, 7]);
+        byte[] end = Encode(TcpFrameKind.End, [(byte)StatusCode.OK]);
+        byte[][] beginnings = [[], headers, [.. headers, .. greeting]];
+        var random = new Random(8);
+        var ends = new List<StatusCode>();
+        for (int round = 0; round < 300; round++)
+        {
+            byte[] garbage = new byte[random.Next(60)];
+            random.NextBytes(garbage);
+            var kind = (TcpFrameKind)random.Next((int)TcpFrameKind.Headers, (int)TcpFrameKind.Pong + 1);
+            ends.Add(await EndOfAsync(host, [.. TcpProtocol.Preface, .. beginnings[round % 3], .. Encode(kind, garbage), .. end]));
+        }
+
+        Assert.Contains(StatusCode.InvalidArgument, ends);
+        Assert.DoesNotContain(host.Log.Lines, static line => line.Level >= Microsoft.Extensions.Logging.LogLevel.Error);
+        Assert.Equal(StatusCode.OK, await EndOfAsync(host, [.. TcpProtocol.Preface, .. headers, .. greeting, .. end]));
     }
 
     [Theory]
@@ -136,6 +164,24 @@ public sealed class FramingTests
     [Fact]
     public void A_read_that_a_failed_write_has_ended_reports_a_closed_connection() =>
         Assert.Equal("the connection was closed", ConnectionFailure.Reason(new ObjectDisposedException(nameof(NetworkStream))));
+
+    /// <summary>Sends the bytes on a new connection, and returns the status with which the node ends it.</summary>
+    private static async Task<StatusCode> EndOfAsync(NodeHost host, byte[] sent)
+    {
+        using var client = new TcpClient("127.0.0.1", host.Port);
+        NetworkStream stream = client.GetStream();
+        await stream.WriteAsync(sent);
+        client.Client.Shutdown(SocketShutdown.Send);
+        using var received = new MemoryStream();
+        await stream.CopyToAsync(received).WaitAsync(Wait.Limit);
+        for (var rest = new ReadOnlySequence<byte>(received.ToArray()); ;)
+        {
+            Assert.True(TcpProtocol.TryRead(rest, int.MaxValue, out TcpFrameKind kind, out ReadOnlySequence<byte> body), "No status came.");
+            if (kind == TcpFrameKind.End)
+                return TcpProtocol.DecodeStatus(body).StatusCode;
+            rest = rest.Slice(body.End);
+        }
+    }
 
     private static byte[] Encode(TcpFrameKind kind, byte[] body)
     {
