@@ -39,11 +39,11 @@ internal sealed class HashicorpNode : INode
     private async Task ReceiveAsync()
     {
         using var input = new BufferedStream(_connection.GetStream(), 64 * 1024);
-        byte[] head = new byte[7];
+        byte[] head = new byte[9];
         while (true)
         {
             await input.ReadExactlyAsync(head);
-            await input.ReadExactlyAsync(new byte[BitConverter.ToUInt16(head, 5)]);
+            await input.ReadExactlyAsync(new byte[BitConverter.ToInt32(head, 5)]);
             _calls.Answer(BitConverter.ToUInt32(head), head[4] == 1);
         }
     }

@@ -11,6 +11,7 @@ systems=${SYSTEMS:-grpc tcp journal native direct unsynced dotnext kommander etc
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
+[[ ${BYTES:-256} =~ ^[1-9][0-9]{0,5}$ ]] || refuse 'BYTES is a number from 1 to 999999.'
 [ -z "$(ss -Hltn 'sport >= :23700 and sport < :23820')" ] || refuse 'Another process listens on a port from 23700 to 23819. End it first.'
 [ -z "${PROFILE:-}" ] || perf stat -a -e cpu-clock true &>/dev/null || refuse 'PROFILE needs perf (apt-get install linux-perf), and root.'
 # Not /tmp, which may be in memory, where a sync costs nothing.

@@ -1,6 +1,6 @@
 // One of three nodes of hashicorp/raft on BoltDB, for the comparison: <index> <raft base port> <kv base port> <data dir>.
-// A request is an id (4 bytes), an operation (1), a key (16) and, for a write, a value (256).
-// A reply is the id, 1 for success, and the length (2) and bytes of a value.
+// A request is an id (4 bytes), an operation (1), a key (16) and, for a write, a value (BYTES, or 256).
+// A reply is the id, 1 for success, and the length (4) and bytes of a value.
 package main
 
 import (
@@ -19,8 +19,10 @@ import (
 	boltdb "github.com/hashicorp/raft-boltdb"
 )
 
-const headBytes, keyBytes, valueBytes = 5, 16, 256
+const headBytes, keyBytes = 5, 16
 const write, linearizableRead = 0, 1
+
+var valueBytes = 256
 
 type values map[string][]byte
 
@@ -76,7 +78,7 @@ func (m *machine) answer(node *raft.Raft, request []byte) []byte {
 	if err == nil {
 		reply[4] = 1
 	}
-	return append(binary.LittleEndian.AppendUint16(reply, uint16(len(value))), value...)
+	return append(binary.LittleEndian.AppendUint32(reply, uint32(len(value))), value...)
 }
 
 func (m *machine) serve(node *raft.Raft, client net.Conn) {
@@ -111,6 +113,9 @@ func must[T any](result T, err error) T {
 }
 
 func main() {
+	if size := os.Getenv("BYTES"); size != "" {
+		valueBytes = must(strconv.Atoi(size))
+	}
 	index, directory := must(strconv.Atoi(os.Args[1])), os.Args[4]
 	address := func(base string, node int) string { return fmt.Sprintf("127.0.0.1:%d", must(strconv.Atoi(base))+node) }
 	var members raft.Configuration

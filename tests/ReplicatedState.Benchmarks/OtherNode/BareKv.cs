@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using ReplicatedState.Benchmarks.Wire;
 
@@ -12,6 +13,7 @@ namespace ReplicatedState.Benchmarks;
 /// </summary>
 internal sealed class BareKv(int index, BareLog log) : KvService
 {
+    private const int WriteOverheadMax = 32;
     private readonly ConcurrentDictionary<string, ByteString> _values = new();
     private readonly List<(PutReq? Write, TaskCompletionSource Done)> _waiting = [];
 
@@ -83,8 +85,16 @@ internal sealed class BareKv(int index, BareLog log) : KvService
         {
             while (_waiting.Count == 0)
                 Monitor.Wait(_waiting);
-            (PutReq?, TaskCompletionSource)[] round = [.. _waiting];
-            _waiting.Clear();
+            int count = 0;
+            for (int bytes = sizeof(int); count < _waiting.Count; count++)
+            {
+                bytes += _waiting[count].Write is { } write ? write.Value.Length + write.Key.Length + WriteOverheadMax : 0;
+                if (bytes > BareLog.BatchBytesMax)
+                    break;
+            }
+
+            (PutReq?, TaskCompletionSource)[] round = [.. CollectionsMarshal.AsSpan(_waiting)[..count]];
+            _waiting.RemoveRange(0, count);
             return round;
         }
     }
