@@ -165,9 +165,8 @@ internal static class CodecEmitter
 
         using (OpenRead(code, type))
         {
-            code.Line(type.IsReference
-                ? $"return reader.TryReadNil() ? null : {formatter}.Deserialize(ref reader, {CustomFormat}.Options);"
-                : $"return {formatter}.Deserialize(ref reader, {CustomFormat}.Options);");
+            string read = $"{CustomFormat}.Read(ref reader, {formatter})";
+            code.Line(type.IsReference ? $"return reader.TryReadNil() ? null : {read};" : $"return {read};");
         }
     }
 
