@@ -5,6 +5,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Storage;
 using ZoneTree;
 using ZoneTree.Comparers;
+using ZoneTree.Core;
 using ZoneTree.Options;
 using ZoneTree.Serializers;
 
@@ -66,7 +67,9 @@ public sealed partial class ZoneTreeLogStore
 
             // The last process may have ended between a compaction and its merge.
             store._mergedBytes = store._files.BytesOf(store.MergedFiles);
-            store._compactedSinceMerge = store._mergedBytes > 2 * store._countedBytes;
+            long replayedBytes = store.ReplayedBytes();
+            store._segmentBytes = Math.Max(store._segmentBytes, replayedBytes);
+            store._compactedSinceMerge = Math.Max(store._mergedBytes, replayedBytes) > 2 * store._countedBytes;
             if (store._options.MergeOnOpen)
                 store.MergeAll();
             return store;
@@ -104,6 +107,19 @@ public sealed partial class ZoneTreeLogStore
         tree.DiskSegmentOptions.MaterializedEntryCacheSize = 0;
         // So does the read-ahead. With one value, a reader in sequence still needs no search.
         tree.DiskSegmentOptions.SearchHintPrefetchSize = 1;
+    }
+
+    /// <summary>
+    /// The rows in memory, with the compacted ones. Without those, short runs would never fill a segment, and so never free any.
+    /// </summary>
+    private long ReplayedBytes()
+    {
+        long bytes = 0;
+        using IZoneTreeIterator<long, byte[]> rows =
+            ((ZoneTree<long, byte[]>)_tree).CreateInMemorySegmentsIterator(autoRefresh: false, includeDeletedRecords: true);
+        while (rows.Next())
+            bytes += rows.CurrentValue.Length + RowOverheadBytes;
+        return bytes;
     }
 
     /// <summary>Reads the store's own rows: the groups, and where their logs begin.</summary>

@@ -5,7 +5,7 @@ using static ReplicatedState.Storage.Tests.Log.Operations;
 
 namespace ReplicatedState.Storage.Tests.Log;
 
-/// <summary>The journal frees its segments without writing a busy group's log twice.</summary>
+/// <summary>The journal frees its segments without writing a busy group's log twice, and what else its maintenance does.</summary>
 public sealed class JournalCompactionTests
 {
     private const string Directory = "/data/raft";
@@ -16,6 +16,8 @@ public sealed class JournalCompactionTests
     private const ulong Trailing = 10;
     private static readonly GroupId Busy = new(1);
     private readonly SimulatedDisk _disk = new(21);
+
+    private int SegmentCount => _disk.ListFiles(Directory).Count(IsSegment);
 
     /// <summary>With the defaults, a node takes a snapshot after one to two segments of log.</summary>
     [Theory]
@@ -46,7 +48,7 @@ public sealed class JournalCompactionTests
             {
             }
 
-            Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4);
+            Assert.InRange(SegmentCount, 1, 4);
         }
 
         Assert.True(JournalSegment.TryParseName(_disk.ListFiles(Directory).Where(IsSegment).Max()!, out ulong written));
@@ -69,7 +71,7 @@ public sealed class JournalCompactionTests
             Assert.Equal(EntriesPerSegment / 4, store.Load(Busy).LastIndex);
         }
 
-        Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4);
+        Assert.InRange(SegmentCount, 1, 4);
     }
 
     /// <summary>Under load, the store gets one turn of maintenance for each batch of writes.</summary>
@@ -90,8 +92,110 @@ public sealed class JournalCompactionTests
             store.Sync();
             store.Maintain();
 
-            Assert.InRange(_disk.ListFiles(Directory).Count(IsSegment), 1, 4 * IdleSegments);
+            Assert.InRange(SegmentCount, 1, 4 * IdleSegments);
         }
+    }
+
+    /// <summary>Writes wait for a turn, and deleting a large file takes milliseconds.</summary>
+    [Fact]
+    public void A_turn_deletes_at_most_two_segments()
+    {
+        using JournalLogStore store = Open();
+        FillSegments(store, 20);
+        Compact(store, 20 * EntriesPerSegment);
+
+        for (int before = SegmentCount; store.Maintain(); before = SegmentCount)
+            Assert.InRange(before - SegmentCount, -1, 2);
+
+        Assert.InRange(SegmentCount, 1, 2);
+    }
+
+    [Fact]
+    public void A_few_old_entries_do_not_hold_garbage_behind_them_while_most_of_the_log_is_live()
+    {
+        using JournalLogStore store = Open();
+        Fill(store, GroupId.System, first: 1, count: 3);
+        FillSegments(store, 30);
+
+        Compact(store, 10 * EntriesPerSegment);
+        while (store.Maintain())
+        {
+        }
+
+        Assert.InRange(SegmentCount, 20, 22);
+        Assert.Equal(3, store.Read(GroupId.System, 1, new Entry[4], long.MaxValue));
+    }
+
+    [Fact]
+    public void Entries_are_copied_forward_only_when_the_disk_has_room_for_them()
+    {
+        using JournalLogStore store = Open();
+        Fill(store, GroupId.System, first: 1, EntriesPerSegment / 2);
+        FillSegments(store, 4);
+        Compact(store, 4 * EntriesPerSegment);
+        int segments = SegmentCount;
+
+        Free(SegmentBytes / 4);
+        while (store.Maintain())
+        {
+        }
+
+        Assert.InRange(SegmentCount, segments, segments + 1);
+        Free(SegmentBytes);
+        while (store.Maintain())
+        {
+        }
+
+        Assert.InRange(SegmentCount, 1, 2);
+    }
+
+    [Fact]
+    public void A_start_that_fails_for_lack_of_space_does_not_keep_that_space_from_the_next()
+    {
+        using JournalLogStore killed = Open();
+        Fill(killed, Busy, first: 1, EntriesPerSegment / 2); // the last batch, which a start copies
+        Free(SegmentBytes * 3 / 8);
+        Assert.Throws<StorageFailedException>(Open);
+
+        _disk.CapacityBytes += SegmentBytes * 3 / 8;
+
+        using JournalLogStore store = Open();
+        Assert.Equal(EntriesPerSegment / 2, store.Load(Busy).LastIndex);
+    }
+
+    [Fact]
+    public void Damage_of_the_last_batch_is_refused_although_only_an_unsynced_commit_index_followed_it()
+    {
+        JournalLogStore killed = Open();
+        Fill(killed, Busy, first: 1, count: 4);
+        killed.Write(Busy, HardState(1, 0, 4));
+        while (killed.Maintain())
+        {
+        }
+
+        _disk.KillProcess();
+        _disk.FlipBit($"{Directory}/{JournalSegment.NameOf(1)}", 3 * EntryBytes, bit: 0);
+
+        Assert.Throws<StorageFailedException>(Open);
+    }
+
+    private JournalLogStore Open() =>
+        JournalLogStore.Open(_disk, Directory, new() { SegmentBytes = SegmentBytes, ZeroFillBytes = 4096, GatheredBytesMax = 4096 });
+
+    /// <summary>Leaves this much free space.</summary>
+    private void Free(long bytes) => _disk.CapacityBytes += bytes - _disk.FreeBytes(Directory);
+
+    private static void FillSegments(JournalLogStore store, ulong count)
+    {
+        for (ulong segment = 0; segment < count; segment++)
+            Fill(store, Busy, (segment * EntriesPerSegment) + 1, EntriesPerSegment);
+    }
+
+    private static void Compact(JournalLogStore store, ulong index)
+    {
+        store.SetSnapshot(Busy, Snapshot(index, 1));
+        store.Compact(Busy, new LogPosition(index, 1));
+        store.Sync();
     }
 
     private static void Fill(JournalLogStore store, GroupId group, ulong first, ulong count)

@@ -146,6 +146,35 @@ public sealed class ZoneTreeMergeTests : IDisposable
         Assert.Equal(2, store.Read(Group, 99, new Entry[4], long.MaxValue));
     }
 
+    [Fact]
+    public void Compacted_entries_leave_the_disk_although_no_run_fills_a_segment()
+    {
+        const ulong PerRun = 10;
+        var options = new ZoneTreeLogStoreOptions
+        {
+            MergeOnOwnThread = false,
+            SegmentBytes = 32 * EntryBytes,
+            JournalFileBytes = 16 * EntryBytes,
+            ZeroFillBytes = 4 * EntryBytes,
+        };
+        for (ulong last = PerRun; last <= 40 * PerRun; last += PerRun)
+        {
+            using var store = ZoneTreeLogStore.Open(LocalDisk.ForThisSystem(), _directory, options);
+            store.Write(Group, HardState(1, 0, 0));
+            for (ulong index = last - PerRun + 1; index <= last; index++)
+                store.Write(Group, Append(Entry(index, 1, new string('x', EntryBytes))));
+            store.SetSnapshot(Group, Snapshot(last, 1));
+            store.Compact(Group, new LogPosition(last - 2, 1));
+            store.Sync();
+            while (store.Maintain())
+            {
+            }
+        }
+
+        long bytes = Directory.GetFiles(_directory, "*.wal", SearchOption.AllDirectories).Sum(static file => new FileInfo(file).Length);
+        Assert.InRange(bytes + MergedBytes(), 2 * EntryBytes, 100 * EntryBytes);
+    }
+
     private long MergedBytes() => Directory.GetFiles(_directory, "*.z").Sum(static file => new FileInfo(file).Length);
 
     private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)

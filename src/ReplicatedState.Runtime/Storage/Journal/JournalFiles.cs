@@ -53,6 +53,16 @@ internal sealed class JournalFiles
         }
     }
 
+    /// <summary>Empties the segments that earlier runs failed to begin. Their names stay, so that no number is used again.</summary>
+    public void EmptyUnbegun()
+    {
+        foreach (ulong number in Numbers.Where(number => number > Chain.LastOrDefault().Number))
+        {
+            using IStorageFile file = Open(number);
+            file.SetLength(0);
+        }
+    }
+
     public string PathOf(ulong number) => Path.Combine(_directory, JournalSegment.NameOf(number));
 
     public IStorageFile Open(ulong number) => _disk.Open(PathOf(number), FileOpenMode.Existing);

@@ -8,6 +8,9 @@ public sealed partial class JournalLogStore
     /// <summary>The bytes of entries that one turn of maintenance copies, unless more were written since the last one.</summary>
     private const long MovedBytesPerTurn = 256 * 1024;
 
+    /// <summary>Writes wait for a turn, and the snapshot of a large state frees dozens of segments.</summary>
+    private const int DroppedPerTurn = 2;
+
     private long _writtenSinceMove;
 
     /// <inheritdoc/>
@@ -58,16 +61,16 @@ public sealed partial class JournalLogStore
     /// </summary>
     private bool Mark()
     {
-        if (_writer.HasUnsynced || !BeginBatch())
-            return false;
-        _writer.WriteOut();
-        return true;
+        // A write that needs no sync, such as a commit index, has begun the batch already, but only in memory.
+        if (!_writer.HasUnsynced)
+            BeginBatch();
+        return _writer.WriteOut();
     }
 
     private int NeedlessSegments()
     {
         int count = 0;
-        while (count < _segments.Count - 1 && _segments[count].LiveBytes == 0)
+        while (count < Math.Min(DroppedPerTurn, _segments.Count - 1) && _segments[count].LiveBytes == 0)
             count++;
         return count;
     }
@@ -90,10 +93,14 @@ public sealed partial class JournalLogStore
         {
             sealedBytes += Math.Max(_segments[i].End, _segments[i].FoundBytes);
             liveBytes += _segments[i].LiveBytes;
+
+            // A few old entries mustn't hold whole segments of garbage behind them, however much of the later log is live.
+            if (liveBytes * 16 <= sealedBytes && (i > 0 || sealedCount == 1))
+                return true;
         }
 
         // A single sealed segment usually ends with the log since the last snapshot, which the next snapshot frees without a copy.
-        return sealedCount > 0 && liveBytes * (sealedCount == 1 ? 16 : 2) <= sealedBytes;
+        return sealedCount > 1 && liveBytes * 2 <= sealedBytes;
     }
 
     /// <summary>
@@ -105,7 +112,9 @@ public sealed partial class JournalLogStore
         // No later segment is dropped before the oldest, so the copy has to keep pace with the writes.
         long movedMax = Math.Max(MovedBytesPerTurn, _writtenSinceMove);
         _writtenSinceMove = 0;
-        if (!IsCopyDue())
+
+        // A write to a full disk would stop the node.
+        if (!IsCopyDue() || !_writer.HasRoomFor(_segments[0].LiveBytes))
             return false;
         BeginBatch();
         JournalSegment oldest = _segments[0];

@@ -58,6 +58,7 @@ public sealed partial class JournalLogStore
 
         // On a full disk, the new segment needs their space.
         files.DeleteSparesBefore(recovery.Oldest);
+        files.EmptyUnbegun();
 
         // Everything that the store returns from now on counts as durable: the node relies on it without writing it again. It isn't known
         // whether the last batch was synced, so that batch is written again.

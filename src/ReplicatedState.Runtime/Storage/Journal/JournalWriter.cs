@@ -73,11 +73,11 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         return Gather(record, payload);
     }
 
-    /// <summary>Writes the gathered records, and zeros behind them.</summary>
-    public void WriteOut()
+    /// <summary>Writes the gathered records, and zeros behind them; false if there were none.</summary>
+    public bool WriteOut()
     {
         if (_gatheredBytes == 0)
-            return;
+            return false;
         long end = Active.End;
 
         // A write that ends within a page of the file has to read that page first, unless it is cached.
@@ -86,11 +86,15 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         Active.File.Write(end - _gatheredBytes, _gathered.AsSpan(0, _gatheredBytes + padding));
         _gatheredBytes = 0;
         if (end <= _filledTo)
-            return;
+            return true;
         _filledTo = end;
         if (!AreBatchesLarge)
             Fill();
+        return true;
     }
+
+    /// <summary>Whether the disk has space for more records, with the zeros behind them.</summary>
+    public bool HasRoomFor(long bytes) => disk.FreeBytes(directory) >= _gatheredBytes + bytes + options.ZeroFillBytes;
 
     /// <summary>Writes more zeros when few are left, so that this needn't happen within a sync; false if it wasn't due.</summary>
     public bool FillAhead()
