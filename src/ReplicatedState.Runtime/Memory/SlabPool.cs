@@ -33,23 +33,14 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
     /// <summary>Returns a slab of at least a number of bytes. The caller owns its only reference.</summary>
     public PayloadSlab Rent(int bytesMin)
     {
-        Interlocked.Increment(ref _rented);
         int shift = ShiftFor(bytesMin);
-        Interlocked.Add(ref _rentedBytes, shift > LargestShift ? bytesMin : 1 << shift);
-        if (shift > LargestShift)
-            return new PayloadSlab(new byte[bytesMin], this);
-        PayloadSlab? slab;
-        lock (_gate)
-        {
-            int size = shift - SmallestShift;
-            if (_bySize[size].TryPop(out slab))
-                _keptBytes -= slab.Bytes.Length;
-            _fewest[size] = Math.Min(_fewest[size], _bySize[size].Count);
-        }
+        PayloadSlab slab = shift > LargestShift
+            ? new PayloadSlab(new byte[bytesMin], this)
+            : TakeKept(shift - SmallestShift) ?? new PayloadSlab(new byte[1 << shift], this);
 
-        if (slab is null)
-            return new PayloadSlab(new byte[1 << shift], this);
-        slab.Reuse();
+        // Counted last: an allocation that fails would otherwise stay in the node's memory budget.
+        Interlocked.Increment(ref _rented);
+        Interlocked.Add(ref _rentedBytes, slab.Bytes.Length);
         return slab;
     }
 
@@ -95,6 +86,20 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
                 _fewest[size] = _bySize[size].Count;
             }
         }
+    }
+
+    private PayloadSlab? TakeKept(int size)
+    {
+        PayloadSlab? slab;
+        lock (_gate)
+        {
+            if (_bySize[size].TryPop(out slab))
+                _keptBytes -= slab.Bytes.Length;
+            _fewest[size] = Math.Min(_fewest[size], _bySize[size].Count);
+        }
+
+        slab?.Reuse();
+        return slab;
     }
 
     private static int ShiftFor(int bytes) => Math.Max(SmallestShift, 32 - int.LeadingZeroCount(Math.Max(bytes, 1) - 1));

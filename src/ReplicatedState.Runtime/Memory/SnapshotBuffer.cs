@@ -72,9 +72,11 @@ internal sealed class SnapshotBuffer : IBufferWriter<byte>, IDisposable
     {
         if (_current.Length - _used >= Math.Max(sizeHint, 1))
             return;
+
+        // Rented first: after a failure, a piece that is both full and current would return to the pool twice.
+        byte[] next = RentEmpty(Math.Max(sizeHint, PieceBytes));
         _full.Add((_current, _used));
-        _current = RentEmpty(Math.Max(sizeHint, PieceBytes));
-        _used = 0;
+        (_current, _used) = (next, 0);
     }
 
     private static byte[] RentEmpty(int length)
@@ -86,26 +88,10 @@ internal sealed class SnapshotBuffer : IBufferWriter<byte>, IDisposable
 
     private ReadOnlySequence<byte> AsSequence(int usedOfLast)
     {
-        Piece? first = null, last = null;
+        SequencePiece? first = null, last = null;
         foreach ((byte[] bytes, int used) in _full)
-            last = last is null ? first = new Piece(bytes.AsMemory(0, used), 0) : last.Append(bytes.AsMemory(0, used));
-        last = last is null ? first = new Piece(_current.AsMemory(0, usedOfLast), 0) : last.Append(_current.AsMemory(0, usedOfLast));
+            last = last is null ? first = new SequencePiece(bytes.AsMemory(0, used)) : last.Append(bytes.AsMemory(0, used));
+        last = last is null ? first = new SequencePiece(_current.AsMemory(0, usedOfLast)) : last.Append(_current.AsMemory(0, usedOfLast));
         return new ReadOnlySequence<byte>(first!, 0, last, last.Memory.Length);
-    }
-
-    private sealed class Piece : ReadOnlySequenceSegment<byte>
-    {
-        public Piece(ReadOnlyMemory<byte> bytes, long runningIndex)
-        {
-            Memory = bytes;
-            RunningIndex = runningIndex;
-        }
-
-        public Piece Append(ReadOnlyMemory<byte> bytes)
-        {
-            var next = new Piece(bytes, RunningIndex + Memory.Length);
-            Next = next;
-            return next;
-        }
     }
 }

@@ -27,8 +27,8 @@ internal sealed class Mailbox<T>(int capacity)
     }
 
     /// <summary>
-    /// Adds an item unless the mailbox is full or closed. For everything that comes from outside the node: the refusal is the
-    /// back-pressure.
+    /// Adds an item unless the mailbox is full, closed, or can't grow. For everything that comes from outside the node: the refusal is
+    /// the back-pressure.
     /// </summary>
     public bool TryPost(in T item)
     {
@@ -36,8 +36,15 @@ internal sealed class Mailbox<T>(int capacity)
         {
             if (_filled >= capacity || _closed)
                 return false;
-            Add(item);
-            return true;
+            try
+            {
+                Add(item);
+                return true;
+            }
+            catch (OutOfMemoryException)
+            {
+                return false; // callers release what they have reserved for the item only after a refusal
+            }
         }
     }
 

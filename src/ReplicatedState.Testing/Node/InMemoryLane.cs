@@ -1,4 +1,5 @@
 using System.Buffers;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Testing;
@@ -132,20 +133,8 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         if (bytes.Length < 2 || network.Random.Chance(500))
             return new ReadOnlySequence<byte>(bytes);
         int cut = network.Random.Between(1, bytes.Length - 1);
-        var first = new Piece(bytes.AsMemory(0, cut));
-        Piece last = first.Append(bytes.AsMemory(cut));
+        var first = new SequencePiece(bytes.AsMemory(0, cut));
+        SequencePiece last = first.Append(bytes.AsMemory(cut));
         return new ReadOnlySequence<byte>(first, 0, last, last.Memory.Length);
-    }
-
-    private sealed class Piece : ReadOnlySequenceSegment<byte>
-    {
-        public Piece(ReadOnlyMemory<byte> memory) => Memory = memory;
-
-        public Piece Append(ReadOnlyMemory<byte> memory)
-        {
-            var next = new Piece(memory) { RunningIndex = RunningIndex + Memory.Length };
-            Next = next;
-            return next;
-        }
     }
 }

@@ -66,10 +66,22 @@ public sealed class BacklogTests
     [Fact]
     public void A_writer_that_got_no_memory_releases_its_slab_only_once()
     {
-        var writer = new PayloadWriter(new SlabPool(keptBytesMax: 0), slabBytesMax: 512);
+        var slabs = new SlabPool(keptBytesMax: 0);
+        var writer = new PayloadWriter(slabs, slabBytesMax: 512);
         writer.Reserve(1, out _).Release();
 
         Assert.Throws<OutOfMemoryException>(() => writer.Reserve(int.MaxValue, out _));
         Assert.Null(Record.Exception(writer.Close));
+        Assert.Equal((0, 0), (slabs.Rented, slabs.RentedBytes));
+    }
+
+    [Fact]
+    public void A_snapshot_buffer_that_got_no_memory_holds_each_piece_once()
+    {
+        using var buffer = new SnapshotBuffer();
+        buffer.Advance(10);
+
+        Assert.Throws<OutOfMemoryException>(() => buffer.GetMemory(int.MaxValue));
+        Assert.Equal(10, buffer.AsSequence().Length);
     }
 }

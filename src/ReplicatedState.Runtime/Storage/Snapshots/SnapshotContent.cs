@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Storage;
 
@@ -51,7 +52,7 @@ public sealed class SnapshotContent : IDisposable
         ReadExactly(0, preamble);
         long position = SnapshotFileFormat.PreambleBytes + BinaryPrimitives.ReadUInt32LittleEndian(preamble[8..]);
         long end = _file.Length - SnapshotFileFormat.FooterBytes;
-        Segment? first = null, last = null;
+        SequencePiece? first = null, last = null;
         Span<byte> header = stackalloc byte[SnapshotFileFormat.ChunkHeaderBytes];
         while (position < end)
         {
@@ -60,7 +61,7 @@ public sealed class SnapshotContent : IDisposable
             if (length is 0 or > SnapshotFileFormat.ChunkBytesMax || position + header.Length + length > end)
                 throw SnapshotFile.Damaged(_file.Path, position, $"a chunk claims {length} bytes");
             var chunk = new Chunk(this, position + header.Length, (int)length, BinaryPrimitives.ReadUInt32LittleEndian(header[4..]));
-            last = last is null ? first = new Segment(chunk.Memory, 0) : last.Append(chunk.Memory);
+            last = last is null ? first = new SequencePiece(chunk.Memory) : last.Append(chunk.Memory);
             position += header.Length + length;
         }
 
@@ -107,21 +108,5 @@ public sealed class SnapshotContent : IDisposable
         }
 
         protected override void Dispose(bool disposing) => Forget();
-    }
-
-    private sealed class Segment : ReadOnlySequenceSegment<byte>
-    {
-        public Segment(Memory<byte> chunk, long runningIndex)
-        {
-            Memory = chunk;
-            RunningIndex = runningIndex;
-        }
-
-        public Segment Append(Memory<byte> chunk)
-        {
-            var next = new Segment(chunk, RunningIndex + Memory.Length);
-            Next = next;
-            return next;
-        }
     }
 }
