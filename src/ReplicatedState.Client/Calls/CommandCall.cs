@@ -17,6 +17,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private RequestBuffer? _request;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
+    private DateTimeOffset _keyUsedAt;
     private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
@@ -39,6 +40,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         _request = request;
         _key = key;
         _caller = caller;
+        if (!key.IsEmpty)
+            _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         Restart();
     }
 
@@ -54,6 +57,10 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
+        // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
+        if (MayHaveExecuted && !_key.IsEmpty
+            && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Environment.Options.SessionTtl * 0.75)
+            throw new ClusterUnreachableException("This process was paused for so long that the idempotency key may have expired.");
         if (_slot.Session is { IsAbandoned: true })
         {
             if (MayHaveExecuted)

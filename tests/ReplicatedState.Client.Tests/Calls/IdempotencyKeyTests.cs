@@ -37,6 +37,23 @@ public sealed class IdempotencyKeyTests
     }
 
     [Fact]
+    public async Task A_command_is_not_repeated_if_its_key_may_have_expired_while_the_computer_slept()
+    {
+        var time = new SleepingTime();
+        var cluster = new ScriptedCluster(_ =>
+        {
+            time.Slept = TimeSpan.FromMinutes(11);
+            return Reply.Lost();
+        });
+        await using var client = new TestClient(
+            cluster, options => (options.TimeProvider, options.SessionTtl) = (time, TimeSpan.FromMinutes(10)));
+
+        await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => client.KeyedCommandAsync("order-17", "x"));
+
+        Assert.Single(cluster.Commands);
+    }
+
+    [Fact]
     public async Task An_unexpected_session_error_for_a_command_with_a_key_is_reported_as_such()
     {
         var cluster = new ScriptedCluster(_ => Reply.Of(ReplyStatus.SessionExpired));
@@ -86,5 +103,13 @@ public sealed class IdempotencyKeyTests
         (await channel.CommandAsync(TestClient.Request("x"), default)).Dispose();
 
         Assert.Equal("order-18", Assert.Single(cluster.Commands).Key);
+    }
+
+    /// <summary>As on Linux and macOS, only the wall clock counts the time of a sleep.</summary>
+    private sealed class SleepingTime : TimeProvider
+    {
+        public TimeSpan Slept { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + Slept;
     }
 }
