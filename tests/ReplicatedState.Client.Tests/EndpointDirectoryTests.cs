@@ -15,6 +15,16 @@ public sealed class EndpointDirectoryTests
         Assert.Equal("seed:1", directory.First.Address);
     }
 
+    [Fact]
+    public async Task A_search_asks_members_before_former_ones()
+    {
+        var nodes = new Nodes();
+        await using var directory = new EndpointDirectory(["a:1", "b:1", "c:1"], nodes, static _ => { });
+        nodes.First.OnMembers!("b:1,d:1,e:1");
+
+        Assert.Equal(["b:1", "d:1", "a:1", "c:1"], directory.Besides(directory.Find("e:1")!).Select(static node => node.Address));
+    }
+
     private sealed class Nodes : IClientEndpointFactory
     {
         private readonly List<Node> _made = [];

@@ -23,9 +23,7 @@ internal sealed class LeaderSearch(
             return;
         try
         {
-            // The directory may forget the silent node meanwhile.
-            IClientEndpoint asked = silent;
-            for (int left = directory.Count; left > 0 && !ReferenceEquals(asked = directory.After(asked), silent); left--)
+            foreach (IClientEndpoint asked in directory.Besides(silent))
             {
                 if (await AskAsync(asked).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
                     continue;
