@@ -19,7 +19,7 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
         {
             call.Replies = replies;
             call.ReplySizeMax = replySizeMax;
-            switch (replies.Admit())
+            switch (replies.Admit(call.Kind == RequestKind.Watch))
             {
                 case Admission.Submit or Admission.Refuse when (byte)call.Kind == ClientProtocol.CancelKind:
                     replies.Cancel(call.Cursor);

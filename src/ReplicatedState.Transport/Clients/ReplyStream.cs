@@ -7,7 +7,7 @@ namespace ReplicatedState.Transport.Clients;
 /// The replies of one client stream. One loop writes them in batches, in the order in which the node completes the calls. Safe for
 /// concurrent use.
 /// </summary>
-/// <param name="unansweredMax">The most unanswered calls; further calls are refused.</param>
+/// <param name="unansweredMax">The most unanswered calls; further calls are refused. As many watches may wait besides.</param>
 /// <param name="members">
 /// Returns the addresses of the members, to which the client can switch if this node fails. The first reply contains them, and the next one
 /// after each change.
@@ -32,6 +32,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     private readonly WakeSignal _signal = new(isDeferred: true);
     private string _sentMembers = "";
     private int _unanswered;
+    private int _watches;
     private bool _ending;
     private volatile bool _ended;
     private volatile HashSet<ulong>? _cancelled;
@@ -52,17 +53,28 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     }
 
     /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
-    public Admission Admit()
+    /// <param name="isWatch">Whether it is a watch, which mostly waits. It takes no command's place until <see cref="EndWatch"/>.</param>
+    public Admission Admit(bool isWatch = false)
     {
         lock (_gate)
         {
             _unanswered++;
-            if (_unanswered <= unansweredMax)
+            if (isWatch)
+                _watches++;
+            int calls = _unanswered - _watches;
+            if (calls <= unansweredMax && (!isWatch || _watches <= unansweredMax))
                 return Admission.Submit;
 
             // A burst of calls may be read before the loop that writes the refusals gets a thread, so their number proves nothing.
-            return _unanswered <= 2L * unansweredMax || _outgoing.QueuedBytes < queuedBytesMax ? Admission.Refuse : Admission.CloseStream;
+            return calls <= 2L * unansweredMax || _outgoing.QueuedBytes < queuedBytesMax ? Admission.Refuse : Admission.CloseStream;
         }
+    }
+
+    /// <summary>Notes that a watch is answered. Its reply counts like any other.</summary>
+    public void EndWatch()
+    {
+        lock (_gate)
+            _watches--;
     }
 
     /// <summary>Notes that the client has cancelled a call. This is only a hint, so too many of them are dropped.</summary>

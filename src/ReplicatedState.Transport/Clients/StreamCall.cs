@@ -42,6 +42,8 @@ internal sealed class StreamCall : ClientCall
 
     protected override void Answer(in NodeReply reply)
     {
+        if (Kind == RequestKind.Watch)
+            Replies!.EndWatch();
         if (Kind is RequestKind.Query or RequestKind.Watch && reply.Cursor == 0)
             Replies!.WriteRepeatable(Id, reply);
         else

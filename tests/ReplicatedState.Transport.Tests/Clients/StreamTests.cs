@@ -347,6 +347,26 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task Waiting_watches_have_a_limit_of_their_own_on_a_stream()
+    {
+        var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await StartAsync(node, options => options.CallsPerStreamMax = 10);
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+        using AsyncDuplexStreamingCall<RequestBatch, ReplyBatch> call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
+            WireCompatibilityTests.Method<RequestBatch, ReplyBatch>(MethodType.DuplexStreaming, "Call"), null, default);
+
+        await call.RequestStream.WriteAsync(Batch(11, Kind.Watch));
+        Assert.True(await call.ResponseStream.MoveNext(default));
+        Assert.Equal(Status.Overloaded, call.ResponseStream.Current.Replies.Single().Status);
+        await call.RequestStream.WriteAsync(Batch(5));
+        await Wait.UntilAsync(() => node.Kept.Count == 15, "commands are taken in beside the watches");
+
+        ScriptedNode.Answer(node.Kept.First());
+        await call.RequestStream.WriteAsync(Batch(1, Kind.Watch));
+        await Wait.UntilAsync(() => node.Kept.Count == 16, "the answered watch has made room for another");
+    }
+
+    [Fact]
     public async Task Unknown_kinds_and_consistencies_fail_only_their_own_calls()
     {
         ScriptedNode node = ScriptedNode.Echo();
@@ -415,11 +435,11 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
     private static ReplicatedStateClient ClientOf(NodeHost host, int messageSizeMax = 4 * 1024 * 1024) =>
         new(new ReplicatedStateClientOptions { Endpoints = { host.Address }, Machine = "bank", MaxMessageSize = messageSizeMax });
 
-    private static RequestBatch Batch(int count)
+    private static RequestBatch Batch(int count, Kind kind = Kind.Command)
     {
         var batch = new RequestBatch();
         for (int i = 0; i < count; i++)
-            batch.Requests.Add(new ClientRequest { Id = (ulong)i + 1, Kind = Kind.Command });
+            batch.Requests.Add(new ClientRequest { Id = (ulong)i + 1, Kind = kind });
         return batch;
     }
 }
