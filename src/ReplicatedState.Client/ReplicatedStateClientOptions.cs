@@ -113,7 +113,8 @@ public sealed class ReplicatedStateClientOptions
     internal ConnectionSettings Connections => new()
     {
         Connect = Connect,
-        Choice = new HostChoice(Resolve),
+        Lookup = new HostLookup(Resolve, TimeProvider),
+        Choice = new HostChoice(),
         Tls = Tls,
         ConnectTimeout = ConnectTimeout,
         IdleTimeout = Timeout.InfiniteTimeSpan,

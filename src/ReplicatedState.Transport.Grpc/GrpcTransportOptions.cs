@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Transport.Clients;
@@ -68,7 +69,9 @@ public sealed class GrpcTransportOptions
     /// </summary>
     public int LaneQueueBytesMax { get; set; } = 16 * 1024 * 1024;
 
-    /// <summary>The most unanswered calls of one client stream; further ones are refused as overloaded. Default: 8,192.</summary>
+    /// <summary>
+    /// The most unanswered calls of one client stream, and as many waiting watches. Further ones are refused as overloaded. Default: 8,192.
+    /// </summary>
     public int CallsPerStreamMax { get; set; } = 8192;
 
     /// <inheritdoc cref="TransportSettings.ReplyBytesMax"/>
@@ -122,6 +125,7 @@ public sealed class GrpcTransportOptions
         Connections = new ConnectionSettings
         {
             Connect = () => Security?.Connect() ?? new NodeConnector(tls: null),
+            Lookup = new HostLookup(Dns.GetHostAddressesAsync, time),
             Tls = Tls,
             ConnectTimeout = ConnectionTimeout,
             IdleTimeout = IdleTimeout,

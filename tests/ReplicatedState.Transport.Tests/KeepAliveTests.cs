@@ -31,6 +31,27 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
         await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame arrived");
     }
 
+    /// <summary>HttpClient stops pinging a connection that has passed its pooled lifetime, even while streams use it.</summary>
+    [Fact]
+    public async Task Lanes_that_fall_silent_shortly_before_their_renewal_go_down()
+    {
+        await using NodeHost host = await StartAsync(configure: static options =>
+        {
+            options.Security = new ShortConnections { ConnectionMaxAge = TimeSpan.FromSeconds(6) };
+            (options.KeepAliveTimeout, options.IdleTimeout) = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(4)); // a sweep every second
+        });
+        host.Transport.Start(new RecordingReceiver());
+        using var proxy = new SilencingProxy(host.Port);
+        var dialler = new RecordingDialler();
+        using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
+        await host.LoggedAsync($"is up ({Transport})", times: 3);
+        await Task.Delay(TimeSpan.FromSeconds(4.2));
+
+        proxy.Silence();
+
+        await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
+    }
+
     [Fact]
     public async Task A_call_on_a_silent_connection_is_repeated_on_a_new_one_before_its_attempt_times_out()
     {

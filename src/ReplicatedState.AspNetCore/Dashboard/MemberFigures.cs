@@ -19,7 +19,7 @@ internal sealed class MemberFigures(ReplicatedNode node, NodeSecurity security, 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         ConnectCallback = (context, cancellation) =>
-            security.Connect().ConnectAsync(context.DnsEndPoint, choice: null, isHttp2: true, cancellation),
+            security.Connect().ConnectAsync(context.DnsEndPoint, settings: null, isHttp2: true, cancellation),
         ConnectTimeout = AnswerTimeout,
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(10),
         PooledConnectionLifetime = TimeSpan.FromSeconds(30),

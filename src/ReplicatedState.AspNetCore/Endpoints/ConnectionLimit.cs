@@ -8,9 +8,9 @@ namespace ReplicatedState.AspNetCore.Endpoints;
 /// concurrent use.
 /// </summary>
 /// <remarks>
-/// Whether a connection belongs to a client or to a member is known only from its first call. When there are too many connections, the
-/// oldest one without a call is closed for a new one. So a member that comes back can connect, however many idle connections there are.
-/// Connections of members don't count towards the limit.
+/// Whether a connection belongs to a client or to a member is known only from its first call. When there are too many connections, a
+/// refused client's is closed for a new one, or else the oldest one without a call. So a member that comes back can connect, however many
+/// idle connections there are. Connections of members don't count towards the limit.
 /// </remarks>
 internal sealed class ConnectionLimit(int max, int peers)
 {
@@ -60,8 +60,16 @@ internal sealed class ConnectionLimit(int max, int peers)
         {
             if (portConnection.Use == use || (portConnection.Use == ConnectionUse.Member && use == ConnectionUse.Client))
                 return true;
-            if (portConnection.Use == ConnectionUse.Closed || (use == ConnectionUse.Client && _clients >= _clientsMax))
+            if (portConnection.Use == ConnectionUse.Closed)
                 return false;
+            if (use == ConnectionUse.Client && _clients >= _clientsMax)
+            {
+                // Refused clients dial again and again. They are closed first, or they would push out a member during its handshake.
+                _withoutCall.Remove(portConnection);
+                _withoutCall.AddFirst(portConnection);
+                return false;
+            }
+
             if (portConnection.Use == ConnectionUse.Unknown)
                 _withoutCall.Remove(portConnection);
             else if (portConnection.Use == ConnectionUse.Client)

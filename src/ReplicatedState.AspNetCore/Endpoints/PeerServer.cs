@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -16,6 +17,7 @@ using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Transport;
 using ReplicatedState.Transport.Grpc;
 using ReplicatedState.Transport.Tcp;
 
@@ -93,8 +95,11 @@ internal sealed class PeerServer(
             sockets.UnsafePreferInlineScheduling = true;
             sockets.WaitForDataBeforeAllocatingBuffer = false;
         });
-        if (transport.Options.AnnouncesTcp)
-            builder.Services.AddSingleton<IConnectionListenerFactory, TcpPort>(); // Kestrel takes the last one
+        builder.Services.AddSingleton<SocketTransportFactory>();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(services => new SteadyPort( // Kestrel takes the last one
+            transport.Options.AnnouncesTcp ? new TcpPort() : services.GetRequiredService<SocketTransportFactory>(),
+            TimeProvider.System,
+            loggers.CreateLogger<SteadyPort>()));
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
         builder.Services.AddSingleton(transport);

@@ -27,14 +27,17 @@ internal static class ConnectionFailure
         _ => ReplyStatus.Ok,
     };
 
+    /// <summary>Whether one end doesn't accept the other's credentials. Trying again doesn't change that.</summary>
+    public static bool IsRefusal(Exception failure) => RefusalOf(failure) != ReplyStatus.Ok
+        || Causes(failure).Any(static cause => cause is AuthenticationException and not TlsRefusedException { InnerException: IOException }
+            or TlsRefusedException { IsCertificateRefused: true });
+
     /// <summary>Returns a message that names the cause of a failure.</summary>
     public static string Reason(Exception failure)
     {
         if (failure is BrokenCircuitException { InnerException: { } lastFailure })
             failure = lastFailure;
-        for (Exception? cause = failure;
-            cause is not null;
-            cause = cause is RpcException rpc ? rpc.Status.DebugException : cause.InnerException)
+        foreach (Exception cause in Causes(failure))
         {
             switch (cause)
             {
@@ -42,8 +45,10 @@ internal static class ConnectionFailure
                     return cause.Message;
                 case SocketException { SocketErrorCode: SocketError.ConnectionRefused }:
                     return "the connection was refused: no process listens on that port";
-                case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain }:
+                case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData }:
                     return "the host name is unknown";
+                case SocketException { SocketErrorCode: SocketError.TryAgain }:
+                    return "the host name is unknown, because no name server answered";
                 case SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable }:
                     return "there is no network route to the host";
                 case SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutRejectedException or TimeoutException:
@@ -73,5 +78,13 @@ internal static class ConnectionFailure
         if (failure is RpcException { StatusCode: StatusCode.Cancelled })
             return "the node didn't answer in time";
         return failure is RpcException { Status.Detail.Length: > 0 } answer ? answer.Status.Detail : failure.Message;
+    }
+
+    private static IEnumerable<Exception> Causes(Exception failure)
+    {
+        for (Exception? cause = failure;
+            cause is not null;
+            cause = cause is RpcException rpc ? rpc.Status.DebugException : cause.InnerException)
+            yield return cause;
     }
 }

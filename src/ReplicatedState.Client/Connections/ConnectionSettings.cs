@@ -8,6 +8,8 @@ internal sealed record ConnectionSettings
     /// <summary>Creates the connector of a connection.</summary>
     public required Func<NodeConnector> Connect { get; init; }
 
+    public required HostLookup Lookup { get; init; }
+
     /// <summary>Chooses among the addresses of the dialled name; null if all are the same node's.</summary>
     public HostChoice? Choice { get; init; }
 

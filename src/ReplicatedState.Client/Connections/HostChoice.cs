@@ -3,8 +3,7 @@ using System.Net;
 namespace ReplicatedState.Client.Connections;
 
 /// <summary>Chooses among the addresses of one name, which may be those of several nodes. Safe for concurrent use.</summary>
-/// <param name="resolve">Returns a name's addresses, in any order.</param>
-internal sealed class HostChoice(Func<string, CancellationToken, Task<IPAddress[]>> resolve)
+internal sealed class HostChoice
 {
     private readonly Lock _gate = new();
     private readonly List<IPAddress> _avoided = [];
@@ -15,9 +14,8 @@ internal sealed class HostChoice(Func<string, CancellationToken, Task<IPAddress[
     public bool HasSeveral => _hasSeveral;
 
     /// <summary>The addresses to try: first the one in use, last the one that was left most recently.</summary>
-    public async Task<IPAddress[]> ResolveAsync(string host, CancellationToken cancellation)
+    public IPAddress[] Order(IPAddress[] addresses)
     {
-        IPAddress[] addresses = await resolve(host, cancellation).ConfigureAwait(false);
         _hasSeveral = addresses.Length > 1;
         lock (_gate)
         {

@@ -15,10 +15,14 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
     /// <summary>The names in the certificate of the node at the latest connection; null if that one isn't encrypted.</summary>
     public IReadOnlyList<string>? CertificateNames => _names;
 
+    /// <summary>The socket of the latest connection.</summary>
+    public Socket? Socket { get; private set; }
+
     /// <summary>Opens a connection.</summary>
-    public async ValueTask<Stream> ConnectAsync(DnsEndPoint host, HostChoice? choice, bool isHttp2, CancellationToken cancellation)
+    public async ValueTask<Stream> ConnectAsync(
+        DnsEndPoint host, ConnectionSettings? settings, bool isHttp2, CancellationToken cancellation)
     {
-        Stream connection = await OpenAsync(host, choice, isHttp2, cancellation).ConfigureAwait(false);
+        Stream connection = await OpenAsync(host, settings, isHttp2, cancellation).ConfigureAwait(false);
         if (tls is null)
             return connection;
         try
@@ -29,13 +33,14 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
         catch (TlsRefusedException refused) when (mayFallBack && !refused.IsCertificateRefused)
         {
             _names = null;
-            return await OpenAsync(host, choice, isHttp2, cancellation).ConfigureAwait(false);
+            return await OpenAsync(host, settings, isHttp2, cancellation).ConfigureAwait(false);
         }
     }
 
-    private static async Task<Stream> OpenAsync(DnsEndPoint host, HostChoice? choice, bool isHttp2, CancellationToken cancellation)
+    private async Task<Stream> OpenAsync(DnsEndPoint host, ConnectionSettings? settings, bool isHttp2, CancellationToken cancellation)
     {
-        NetworkStream connection = await NodeSocket.ConnectAsync(host, choice, cancellation).ConfigureAwait(false);
+        NetworkStream connection = await NodeSocket.ConnectAsync(host, settings, cancellation).ConfigureAwait(false);
+        Socket = connection.Socket;
         if (isHttp2)
             UnsentBytes.Limit(connection.Socket);
         return connection;

@@ -13,12 +13,14 @@ internal static class NodeSocket
 {
     private static readonly TimeSpan FallbackDelay = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Connects to a host. Without a choice, its addresses are tried in the resolver's order.</summary>
+    /// <summary>Connects to a host. Without settings, its addresses are tried in the resolver's order.</summary>
     /// <exception cref="SocketException">The host is unknown, or none of its addresses accepted a connection.</exception>
-    public static async Task<NetworkStream> ConnectAsync(DnsEndPoint host, HostChoice? choice, CancellationToken cancellation)
+    public static async Task<NetworkStream> ConnectAsync(DnsEndPoint host, ConnectionSettings? settings, CancellationToken cancellation)
     {
-        IPAddress[] addresses = await (choice?.ResolveAsync(host.Host, cancellation) ?? Dns.GetHostAddressesAsync(host.Host, cancellation))
-            .ConfigureAwait(false);
+        HostChoice? choice = settings?.Choice;
+        IPAddress[] addresses = await (settings?.Lookup.ResolveAsync(host.Host, settings.ConnectTimeout, cancellation)
+            ?? Dns.GetHostAddressesAsync(host.Host, cancellation)).ConfigureAwait(false);
+        addresses = choice?.Order(addresses) ?? addresses;
         if (addresses.Length == 0)
             throw new SocketException((int)SocketError.HostNotFound);
         Socket socket =

@@ -4,14 +4,19 @@ using ReplicatedState.Client.Connections;
 namespace ReplicatedState.Client.Grpc;
 
 /// <summary>An HTTP/2 connection to a node. It connects when a stream is opened, and again after it was lost. Any thread.</summary>
+/// <remarks>
+/// A renewed stream needs a new connection. HttpClient stops pinging a connection after its <c>PooledConnectionLifetime</c>, even while
+/// streams use it (dotnet/runtime#120179). So an old handler is replaced instead, and is disposed after its last stream.
+/// </remarks>
 internal sealed class GrpcConnection : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Uri _address;
     private readonly ConnectionSettings _settings;
     private readonly NodeConnector _connector;
-    private readonly HashSet<GrpcChannel> _streams = [];
+    private readonly Dictionary<GrpcChannel, SocketsHttpHandler> _streams = [];
     private SocketsHttpHandler? _handler;
+    private long _openedAt;
     private bool _disposed;
 
     public GrpcConnection(string address, ConnectionSettings settings)
@@ -33,6 +38,8 @@ internal sealed class GrpcConnection : IDisposable
         {
             if (_disposed)
                 throw new OperationCanceledException("The connection is closed.");
+            if (_settings.MaxAge != Timeout.InfiniteTimeSpan && _settings.Time.GetElapsedTime(_openedAt) >= _settings.MaxAge / 2)
+                DisposeIfUnused(Interlocked.Exchange(ref _handler, null));
             longMessages = new LongMessageHandler(_handler ??= Open(), _settings.ReceivedBytesMax);
             var channel = GrpcChannel.ForAddress(_address, new GrpcChannelOptions
             {
@@ -40,7 +47,7 @@ internal sealed class GrpcConnection : IDisposable
                 MaxReceiveMessageSize = _settings.ReceivedBytesMax,
                 MaxSendMessageSize = null,
             });
-            _streams.Add(channel);
+            _streams.Add(channel, _handler);
             return channel;
         }
     }
@@ -50,7 +57,10 @@ internal sealed class GrpcConnection : IDisposable
     {
         channel.Dispose();
         lock (_gate)
-            _streams.Remove(channel);
+        {
+            if (_streams.Remove(channel, out SocketsHttpHandler? handler) && handler != _handler)
+                DisposeIfUnused(handler);
+        }
     }
 
     /// <summary>Closes the connection until the next stream, unless one uses it.</summary>
@@ -58,38 +68,45 @@ internal sealed class GrpcConnection : IDisposable
     {
         lock (_gate)
         {
-            if (_streams.Count > 0)
-                return;
-            _handler?.Dispose();
-            _handler = null;
+            if (DisposeIfUnused(_handler))
+                _handler = null;
         }
     }
 
     /// <summary>Closes the connection, which cancels its streams.</summary>
     public void Dispose()
     {
-        GrpcChannel[] streams;
+        KeyValuePair<GrpcChannel, SocketsHttpHandler>[] streams;
         lock (_gate)
             (_disposed, streams) = (true, [.. _streams]);
-        foreach (GrpcChannel stream in streams)
+        foreach ((GrpcChannel stream, _) in streams)
             stream.Dispose();
+        foreach ((_, SocketsHttpHandler handler) in streams)
+            handler.Dispose();
         _handler?.Dispose();
+    }
+
+    private bool DisposeIfUnused(SocketsHttpHandler? handler)
+    {
+        if (handler is null || _streams.ContainsValue(handler))
+            return false;
+        handler.Dispose();
+        return true;
     }
 
     private SocketsHttpHandler Open()
     {
+        _openedAt = _settings.Time.GetTimestamp();
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = _settings.ConnectTimeout,
             ConnectCallback = (context, cancellation) =>
-                _connector.ConnectAsync(context.DnsEndPoint, _settings.Choice, isHttp2: true, cancellation),
+                _connector.ConnectAsync(context.DnsEndPoint, _settings, isHttp2: true, cancellation),
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
             PooledConnectionIdleTimeout = _settings.IdleTimeout,
-            // A renewed stream must find that its old connection takes no more streams.
-            PooledConnectionLifetime = _settings.MaxAge == Timeout.InfiniteTimeSpan ? Timeout.InfiniteTimeSpan : _settings.MaxAge / 2,
             KeepAlivePingDelay = _settings.KeepAlive?.Interval ?? Timeout.InfiniteTimeSpan,
             KeepAlivePingTimeout = _settings.KeepAlive?.Timeout ?? Timeout.InfiniteTimeSpan,
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using Grpc.Core;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
@@ -8,14 +9,16 @@ using ReplicatedState.Client.Wire;
 namespace ReplicatedState.Client.Tcp;
 
 /// <summary>A connection of the TCP transport that this process has opened.</summary>
-internal sealed class TcpDialledStream(Stream connection, IReadOnlyList<string>? certificateNames, ConnectionSettings settings)
+internal sealed class TcpDialledStream(Stream connection, NodeConnector connector, ConnectionSettings settings)
     : TcpMessageStream(PipeReader.Create(connection, Reading), PipeWriter.Create(connection), settings), IDialledStream
 {
     private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget);
 
     public string Transport => "TCP";
 
-    public IReadOnlyList<string>? CertificateNames => certificateNames;
+    public IReadOnlyList<string>? CertificateNames => connector.CertificateNames;
+
+    protected override Socket? Socket => connector.Socket;
 
     /// <inheritdoc cref="NodeDialler.OpenAsync"/>
     public static async Task<IDialledStream> OpenAsync(
@@ -31,10 +34,10 @@ internal sealed class TcpDialledStream(Stream connection, IReadOnlyList<string>?
         var uri = new Uri($"http://{address}");
         NodeConnector connector = settings.Connect();
         Stream connection = await connector
-            .ConnectAsync(new DnsEndPoint(uri.IdnHost, uri.Port), settings.Choice, isHttp2: false, opening.Token).ConfigureAwait(false);
+            .ConnectAsync(new DnsEndPoint(uri.IdnHost, uri.Port), settings, isHttp2: false, opening.Token).ConfigureAwait(false);
         SslStream? encrypted = settings.Tls is null ? null : new SslStream(connection);
         connection = encrypted ?? connection;
-        var stream = new TcpDialledStream(connection, connector.CertificateNames, settings);
+        var stream = new TcpDialledStream(connection, connector, settings);
         try
         {
             if (encrypted is not null)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net.Sockets;
 using Grpc.Core;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
@@ -24,6 +25,9 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// <summary>The largest message that this end accepts, in bytes.</summary>
     public int ReceivedBytesMax { get; set; }
 
+    /// <summary>The socket below the pipes, if there is one.</summary>
+    protected virtual Socket? Socket => null;
+
     /// <summary>Waits for the other end's headers, and starts the pings.</summary>
     public async Task ReadHeadersAsync(CancellationToken cancellation)
     {
@@ -36,7 +40,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         ReadFrameAsync(TcpFrameKind.Message, receiver, toEnd: false, cancellation);
 
     /// <summary>One loop reads all messages, so that waiting for the next one allocates nothing.</summary>
-    public Task ReadAllAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
+    public virtual Task ReadAllAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
         ReadFrameAsync(TcpFrameKind.Message, receiver, toEnd: true, cancellation).AsTask();
 
     public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation = default) =>
@@ -51,6 +55,13 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
 
     /// <summary>Closes the connection, which ends the read and the write that are under way. Any thread.</summary>
     protected abstract void Abort();
+
+    /// <summary>Handles pings and pongs after the other end's last message. Fails when the connection is closed.</summary>
+    protected Task ReadSignalsAsync(CancellationToken cancellation)
+    {
+        _end = null;
+        return ReadFrameAsync(TcpFrameKind.Pong, receiver: null, toEnd: true, cancellation).AsTask();
+    }
 
     /// <summary>Ends all writing, so that the owner of the pipes may complete them.</summary>
     protected Task StopWritingAsync()
@@ -193,7 +204,13 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         if (settings.Time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < interval / 2)
             return;
         int silentIntervals = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
-        if (interval * (silentIntervals - 1) >= timeout)
+        bool isOverdue = interval * (silentIntervals - 1) >= timeout;
+        if (isOverdue && HasUnreadBytes())
+        {
+            Volatile.Write(ref _silentChecks, 0);
+            _ = SignalAsync(TcpFrameKind.Ping);
+        }
+        else if (isOverdue)
         {
             _hasTimedOut = true;
             Abort();
@@ -201,6 +218,19 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         else if (!Interlocked.Exchange(ref _hasWritten, false) || silentIntervals > 0)
         {
             _ = SignalAsync(TcpFrameKind.Ping);
+        }
+    }
+
+    /// <summary>A thread pool with a backlog runs timers before reads. The other end isn't silent then.</summary>
+    private bool HasUnreadBytes()
+    {
+        try
+        {
+            return Socket?.Available > 0;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return false;
         }
     }
 }

@@ -1,8 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
-using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Transport;
 
@@ -14,9 +12,6 @@ namespace ReplicatedState.Transport.Peers;
 /// </summary>
 internal sealed partial class LaneSender : IDisposable
 {
-    /// <summary>A lane that fell back to gRPC tries TCP again after this many of the longest delays between two dials.</summary>
-    private const int FallbackDelays = 15;
-
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
     private readonly LaneWriter _writer;
@@ -191,48 +186,6 @@ internal sealed partial class LaneSender : IDisposable
         return (null, writeFailure ?? failure ?? "the stream was ended");
     }
 
-    /// <summary>
-    /// Opens the next stream at the connection's maximum age, and only then ends the present one: handshakes can take longer than an
-    /// election timeout. Returns null if that fails, or the present one ends first.
-    /// </summary>
-    private async Task<IDialledStream?> RenewAsync(IDialledStream present, CancellationToken serving)
-    {
-        try
-        {
-            Task aged = Task.Delay(ConnectionAge.Draw(_options.Connections.MaxAge), _time, serving);
-
-            // What kept TCP from passing may be over. If this fails, the present stream stays.
-            while (present.IsFallback && !serving.IsCancellationRequested
-                && await Task.WhenAny(aged, Task.Delay(FallbackDelay, _time, serving)).ConfigureAwait(false) != aged)
-            {
-                if (await TryGreetAsync(knowsTcp: false, serving).ConfigureAwait(false) is { } next)
-                    return next;
-            }
-
-            await aged.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return await TryGreetAsync(present is TcpDialledStream, serving).ConfigureAwait(false);
-        }
-        finally
-        {
-            _queue.Pause();
-        }
-    }
-
-    private async Task<IDialledStream?> TryGreetAsync(bool knowsTcp, CancellationToken serving)
-    {
-        try
-        {
-            serving.ThrowIfCancellationRequested();
-            using var timeout = new CancellationTokenSource(_options.Timeout, _time);
-            using var opening = CancellationTokenSource.CreateLinkedTokenSource(serving, timeout.Token);
-            return await GreetAsync(knowsTcp, opening.Token).ConfigureAwait(false);
-        }
-        catch (Exception)
-        {
-            return null; // a lane that goes down is dialled again, which reports the cause
-        }
-    }
-
     private void OnDialFailed(Exception failure)
     {
         string reason = ConnectionFailure.Reason(failure);
@@ -243,9 +196,6 @@ internal sealed partial class LaneSender : IDisposable
         _lastFailure = reason;
         LogNotUp(_logger, Level, _lane, _address, reason);
     }
-
-    private TimeSpan FallbackDelay =>
-        TimeSpan.FromTicks(Math.Min(ConnectionAge.Longest.Ticks / FallbackDelays, _options.ReconnectDelayMax.Ticks) * FallbackDelays);
 
     /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
     private LogLevel Level => _lane == Lane.Control && !_dialler.IsProbe ? LogLevel.Information : LogLevel.Debug;

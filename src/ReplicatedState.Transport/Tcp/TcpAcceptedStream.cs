@@ -1,16 +1,21 @@
-using System.IO.Pipelines;
 using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Tcp;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Transport.Tcp;
 
 /// <summary>The node's end of a connection of the TCP transport.</summary>
-internal sealed class TcpAcceptedStream(ConnectionContext connection, ConnectionSettings settings)
+/// <param name="connection">The connection.</param>
+/// <param name="settings">The settings of its pings.</param>
+/// <param name="leaving">Ends <see cref="Lingering"/>.</param>
+internal sealed class TcpAcceptedStream(ConnectionContext connection, ConnectionSettings settings, CancellationToken leaving)
     : TcpMessageStream(connection.Transport.Input, connection.Transport.Output, settings), IAcceptedStream
 {
     /// <summary>How long the last frame may wait for a dialler that doesn't read.</summary>
@@ -20,6 +25,18 @@ internal sealed class TcpAcceptedStream(ConnectionContext connection, Connection
     public string Peer => connection.RemoteEndPoint?.ToString() ?? "";
 
     public HttpContext Request => field ??= Describe();
+
+    /// <summary>The read from the dialler's last message until it closes the connection. It ends with an exception.</summary>
+    public Task Lingering { get; private set; } = Task.CompletedTask;
+
+    protected override Socket? Socket => connection.Features.Get<IConnectionSocketFeature>()?.Socket;
+
+    /// <summary>Pings are answered after the last message too, because a client still waits for its replies.</summary>
+    public override async Task ReadAllAsync(IMessageReceiver receiver, CancellationToken cancellation)
+    {
+        await base.ReadAllAsync(receiver, cancellation).ConfigureAwait(false);
+        Lingering = ReadSignalsAsync(leaving);
+    }
 
     public Task WriteHeadersAsync(Metadata headers)
     {
@@ -37,17 +54,6 @@ internal sealed class TcpAcceptedStream(ConnectionContext connection, Connection
         await WriteControlAsync(TcpFrameKind.End, TcpProtocol.Encode(status), CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopWritingAsync().ConfigureAwait(false);
-    }
-
-    /// <summary>
-    /// Reads until the dialler closes the connection. Closing it here with an unread ping would reset it, and drop the replies that are
-    /// still on their way.
-    /// </summary>
-    public async Task AwaitCloseAsync(CancellationToken cancellation)
-    {
-        PipeReader input = connection.Transport.Input;
-        for (ReadResult read = default; !read.IsCompleted; input.AdvanceTo(read.Buffer.End))
-            read = await input.ReadAsync(cancellation).ConfigureAwait(false);
     }
 
     protected override void Abort() => connection.Abort();

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace ReplicatedState.Transport.Tcp;
 
 /// <summary>Listens in place of Kestrel's sockets, whose connections can be read only through the thread pool.</summary>
+/// <remarks>Use it within a <see cref="SteadyPort"/>, which goes on after a connection has failed.</remarks>
 internal sealed class TcpPort : IConnectionListenerFactory
 {
     /// <summary>Two lanes for each peer, and room for connections that are still opening. The pool reads any further ones.</summary>
@@ -31,31 +32,26 @@ internal sealed class TcpPort : IConnectionListenerFactory
 
     private sealed class Listener(Socket listening) : IConnectionListener
     {
-        private static readonly TimeSpan DelayAfterFailure = TimeSpan.FromMilliseconds(10);
         private int _readingThreads;
 
         public EndPoint EndPoint { get; } = listening.LocalEndPoint!;
 
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
-            while (true)
+            Socket? accepted = null;
+            try
             {
-                Socket? accepted = null;
-                try
-                {
-                    accepted = await listening.AcceptAsync(cancellationToken).ConfigureAwait(false);
-                    return Open(accepted);
-                }
-                catch (Exception e) when (e is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
-                {
-                    return null;
-                }
-                catch (Exception e) when (e is SocketException or IOException)
-                {
-                    // The dialler has reset the connection already, or the process has run out of descriptors.
-                    accepted?.Dispose();
-                    await Task.Delay(DelayAfterFailure, TimeProvider.System, cancellationToken).ConfigureAwait(false);
-                }
+                accepted = await listening.AcceptAsync(cancellationToken).ConfigureAwait(false);
+                return Open(accepted);
+            }
+            catch (Exception e) when (e is ObjectDisposedException or SocketException { SocketErrorCode: SocketError.OperationAborted })
+            {
+                return null;
+            }
+            catch
+            {
+                accepted?.Dispose();
+                throw;
             }
         }
 

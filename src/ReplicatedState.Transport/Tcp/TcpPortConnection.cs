@@ -2,12 +2,13 @@ using System.IO.Pipelines;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Transport.Tcp;
 
 /// <summary>An accepted socket as a connection of Kestrel. Its own thread reads it, until it turns out to be no lane of a peer.</summary>
-internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
+internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe, IConnectionSocketFeature
 {
     // HTTP/2 completes the input, and still writes afterwards.
     private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget, leaveOpen: true);
@@ -28,7 +29,10 @@ internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe
         var stream = new SocketStream(this);
         (Input, Output, Transport) = (PipeReader.Create(stream, Reading), PipeWriter.Create(stream, Writing), this);
         Features.Set(this);
+        Features.Set<IConnectionSocketFeature>(this);
     }
+
+    public Socket Socket => _socket;
 
     public PipeReader Input { get; }
 

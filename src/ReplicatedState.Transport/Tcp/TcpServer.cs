@@ -53,7 +53,7 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
 
     private async Task ServeAsync(ConnectionContext connection, CancellationTokenSource ending)
     {
-        var stream = new TcpAcceptedStream(connection, transport.Settings.Connections);
+        var stream = new TcpAcceptedStream(connection, transport.Settings.Connections, ending.Token);
         Status end = new(StatusCode.Unavailable, "The node ended the stream.");
         try
         {
@@ -76,12 +76,14 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         finally
         {
             await stream.EndAsync(end).ConfigureAwait(false);
-        }
 
-        if (end.StatusCode != StatusCode.OK || stream.Headers.GetValue(TcpProtocol.PathHeader) != ClientProtocol.Call.Path)
-            return;
-        ending.CancelAfter(transport.Settings.Timeout);
-        await stream.AwaitCloseAsync(ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // A client closes first. Closing here with an unread ping would reset the connection, and drop the replies on their way.
+            if (end.StatusCode == StatusCode.OK && stream.Headers.GetValue(TcpProtocol.PathHeader) == ClientProtocol.Call.Path)
+                ending.CancelAfter(transport.Settings.Timeout);
+            else
+                await ending.CancelAsync().ConfigureAwait(false);
+            await stream.Lingering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
     }
 
     private async Task<Status> RouteAsync(TcpAcceptedStream stream, CancellationToken cancellation)

@@ -38,6 +38,19 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public void Refused_clients_do_not_push_out_a_member_during_its_handshake()
+    {
+        var limit = new ConnectionLimit(max: 20, peers: 2);
+        Visit member = Connect(limit);
+
+        for (int i = 0; i < 100; i++)
+            Connect(limit).Guest.TryServeClient();
+
+        Assert.False(member.IsAborted);
+        Assert.Equal(20, _visits.Count(static visit => !visit.IsAborted));
+    }
+
+    [Fact]
     public async Task A_client_that_disconnects_frees_its_connection()
     {
         var limit = new ConnectionLimit(max: 1, peers: 0);

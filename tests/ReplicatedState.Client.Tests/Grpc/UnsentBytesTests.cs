@@ -17,7 +17,7 @@ public sealed class UnsentBytesTests
         listener.Listen();
         var address = new DnsEndPoint("127.0.0.1", ((IPEndPoint)listener.LocalEndPoint!).Port);
         await using var connection =
-            (NetworkStream)await new NodeConnector(tls: null).ConnectAsync(address, choice: null, isHttp2: true, limit.Token);
+            (NetworkStream)await new NodeConnector(tls: null).ConnectAsync(address, settings: null, isHttp2: true, limit.Token);
 
         Assert.InRange(Fill(connection.Socket), 1, 256 * 1024);
     }

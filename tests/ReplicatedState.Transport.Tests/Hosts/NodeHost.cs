@@ -60,7 +60,8 @@ internal sealed class NodeHost : IAsyncDisposable
                     log.CreateLogger("tcp")).Before);
         }));
         if (isTcp)
-            builder.Services.AddSingleton<IConnectionListenerFactory, TcpPort>();
+            builder.Services.AddSingleton<IConnectionListenerFactory>(
+                new SteadyPort(new TcpPort(), TimeProvider.System, log.CreateLogger("port")));
         builder.Services.Configure<GrpcTransportOptions>(options => options.AnnouncesTcp = isTcp);
         builder.Services.AddReplicatedStateGrpcTransport(configure);
         builder.Services.AddSingleton<IClock, SystemClock>();

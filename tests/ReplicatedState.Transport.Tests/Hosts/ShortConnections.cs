@@ -5,10 +5,10 @@ using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.Transport.Tests.Hosts;
 
-/// <summary>No protection, and connections that are renewed after a second.</summary>
+/// <summary>No protection, and connections that are renewed after a second by default.</summary>
 internal sealed class ShortConnections : IPeerSecurity
 {
-    public TimeSpan ConnectionMaxAge => TimeSpan.FromSeconds(1);
+    public TimeSpan ConnectionMaxAge { get; init; } = TimeSpan.FromSeconds(1);
 
     public NodeConnector Connect() => new(tls: null);
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Grpc.Core;
@@ -132,6 +133,69 @@ public sealed class FramingTests
         Assert.False(near.IsAborted);
     }
 
+    [Fact]
+    public async Task A_connection_whose_bytes_wait_for_a_starved_pool_is_closed_only_after_they_were_read()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var sender = new TcpClient("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port);
+        using Socket socket = await listener.AcceptSocketAsync();
+        await sender.Client.SendAsync(Encode(TcpFrameKind.Pong, []));
+        await Wait.UntilAsync(() => socket.Available > 0, "the pong has arrived");
+        var time = new FakeTimeProvider();
+        Pipe there = new(Inline), back = new(Inline);
+        using var near = new PipeEnd(back, there, new() { TimeProvider = time }, socket);
+        await back.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
+        await near.ReadHeadersAsync(default);
+        _ = StreamDrain.RunAsync(near, default);
+
+        Assert.False(IsAbortedAfter(seconds: 30));
+        await socket.ReceiveAsync(new byte[100]);
+        Assert.True(IsAbortedAfter(seconds: 7));
+
+        bool IsAbortedAfter(int seconds)
+        {
+            for (int second = 0; second < seconds; second++)
+                time.Advance(TimeSpan.FromSeconds(1));
+            return near.IsAborted;
+        }
+    }
+
+    [Fact]
+    public async Task A_ping_after_the_last_call_is_answered_while_its_reply_is_due()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await NodeHost.StartAsync(node, static options => options.KeepAlive = false, isTcp: true);
+        using var client = new TcpClient("127.0.0.1", host.Port);
+        await client.GetStream().WriteAsync(LastCall());
+        PipeReader input = PipeReader.Create(client.GetStream());
+        await SkipFrameAsync(TcpFrameKind.Headers);
+
+        await client.GetStream().WriteAsync(Encode(TcpFrameKind.Ping, []));
+
+        await SkipFrameAsync(TcpFrameKind.Pong);
+        ScriptedNode.Answer(node.Kept.Single());
+        await SkipFrameAsync(TcpFrameKind.Message);
+        await SkipFrameAsync(TcpFrameKind.End);
+
+        async Task SkipFrameAsync(TcpFrameKind expected)
+        {
+            while (true)
+            {
+                ReadResult read = await input.ReadAsync().AsTask().WaitAsync(Wait.Limit);
+                if (TcpProtocol.TryRead(read.Buffer, int.MaxValue, out TcpFrameKind kind, out ReadOnlySequence<byte> body))
+                {
+                    Assert.Equal(expected, kind);
+                    input.AdvanceTo(body.End);
+                    return;
+                }
+
+                Assert.False(read.IsCompleted);
+                input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
+            }
+        }
+    }
+
     /// <summary>Closing a socket with unread bytes resets the connection, and drops what it hasn't sent yet.</summary>
     [Fact]
     public async Task A_ping_after_the_last_call_does_not_cost_a_slow_client_its_last_reply()
@@ -141,14 +205,7 @@ public sealed class FramingTests
         using var client = new TcpClient { ReceiveBufferSize = 2048 };
         await client.ConnectAsync("127.0.0.1", host.Port);
         NetworkStream stream = client.GetStream();
-        var calls = new RequestBatch { Requests = { new Protocol.Client.V1.ClientRequest { Id = 1, Kind = Kind.Query } } };
-        await stream.WriteAsync((byte[])
-        [
-            .. TcpProtocol.Preface,
-            .. Encode(TcpFrameKind.Headers, TcpProtocol.Encode([new("path", ClientProtocol.Call.Path)]).Bytes.ToArray()),
-            .. Encode(TcpFrameKind.Message, Google.Protobuf.MessageExtensions.ToByteArray(calls)),
-            .. Encode(TcpFrameKind.End, TcpProtocol.Encode(global::Grpc.Core.Status.DefaultSuccess).Bytes.ToArray()),
-        ]);
+        await stream.WriteAsync(LastCall());
         await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node has the call");
         await stream.WriteAsync(Encode(TcpFrameKind.Ping, []));
 
@@ -183,6 +240,19 @@ public sealed class FramingTests
         }
     }
 
+    /// <summary>A client's stream with one query and its end.</summary>
+    private static byte[] LastCall()
+    {
+        var calls = new RequestBatch { Requests = { new Protocol.Client.V1.ClientRequest { Id = 1, Kind = Kind.Query } } };
+        return
+        [
+            .. TcpProtocol.Preface,
+            .. Encode(TcpFrameKind.Headers, TcpProtocol.Encode([new("path", ClientProtocol.Call.Path)]).Bytes.ToArray()),
+            .. Encode(TcpFrameKind.Message, Google.Protobuf.MessageExtensions.ToByteArray(calls)),
+            .. Encode(TcpFrameKind.End, TcpProtocol.Encode(global::Grpc.Core.Status.DefaultSuccess).Bytes.ToArray()),
+        ];
+    }
+
     private static byte[] Encode(TcpFrameKind kind, byte[] body)
     {
         var bytes = new ArrayBufferWriter<byte>();
@@ -191,10 +261,12 @@ public sealed class FramingTests
         return bytes.WrittenSpan.ToArray();
     }
 
-    private sealed class PipeEnd(Pipe input, Pipe output, ReplicatedStateClientOptions options)
+    private sealed class PipeEnd(Pipe input, Pipe output, ReplicatedStateClientOptions options, Socket? socket = null)
         : TcpMessageStream(input.Reader, output.Writer, options.Connections)
     {
         public bool IsAborted { get; private set; }
+
+        protected override Socket? Socket => socket;
 
         protected override void Abort()
         {
