@@ -3,7 +3,9 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using ReplicatedState.Client;
@@ -28,14 +30,13 @@ internal static class EncryptedEndpoint
     /// <param name="security">The node's certificates and rules; with TLS.</param>
     /// <param name="isForPeers">
     /// Whether the endpoint serves peers and gRPC clients. There, <see cref="PeerPortGuard"/> refuses requests without TLS, and connections
-    /// end at twice the maximum age. On the HTTP endpoint, connections without TLS are answered with 400.
+    /// end at twice the maximum age. On the HTTP endpoint, only those with a client certificate do, and those without TLS get 400.
     /// </param>
     public static void Encrypt(this ListenOptions endpoint, NodeSecurity security, bool isForPeers)
     {
         ConnectionDelegate? plain = null;
         CertificateStore certificates = security.Certificates!;
-        endpoint.Use(encrypted => connection => ServeAsync(
-            connection, encrypted, plain!, isForPeers ? security.ConnectionMaxAge * 2 : Timeout.InfiniteTimeSpan));
+        endpoint.Use(encrypted => connection => ServeAsync(connection, encrypted, plain!, security.ConnectionMaxAge, isForPeers));
         endpoint.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = handshake => ValueTask.FromResult(
@@ -72,25 +73,37 @@ internal static class EncryptedEndpoint
     }
 
     private static async Task ServeAsync(
-        ConnectionContext connection, ConnectionDelegate encrypted, ConnectionDelegate plain, TimeSpan ageMax)
+        ConnectionContext connection, ConnectionDelegate encrypted, ConnectionDelegate plain, TimeSpan age, bool isForPeers)
     {
         if (await BeginsWithTlsAsync(connection.Transport.Input).ConfigureAwait(false) is not { } isTls)
             return;
 
         // A caller that keeps a connection longer would stay connected with a certificate that has expired.
-        using ITimer end = TimeProvider.System.CreateTimer(
-            static old => ((ConnectionContext)old!).Abort(new ConnectionAbortedException("security.connection_max_age")),
-            connection,
-            ageMax,
-            Timeout.InfiniteTimeSpan);
+        var identity = new ConnectionIdentity();
+        if (isTls)
+            connection.Features.Set(identity);
+        using ITimer end = After(2 * age, () => connection.Abort(new ConnectionAbortedException("security.connection_max_age")));
+
+        // Callers over HTTP don't renew by themselves. Kestrel closes their connections between two requests.
+        IConnectionLifetimeNotificationFeature? lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
+        using ITimer? renewal = isForPeers ? null : After(age, () => lifetime?.RequestClose());
         await (isTls ? encrypted : plain)(connection).ConfigureAwait(false);
+
+        ITimer After(TimeSpan time, Action close) => TimeProvider.System.CreateTimer(
+            _ =>
+            {
+                if (isForPeers || identity.Names.Count > 0)
+                    close();
+            },
+            null,
+            time,
+            Timeout.InfiniteTimeSpan);
     }
 
     private static SslServerAuthenticationOptions OptionsFor(
         BaseConnectionContext connection, CertificateSet current, HttpProtocols protocols, bool asksForCertificate)
     {
-        var identity = new ConnectionIdentity();
-        connection.Features.Set(identity);
+        ConnectionIdentity identity = connection.Features.GetRequiredFeature<ConnectionIdentity>();
         var options = new SslServerAuthenticationOptions
         {
             ServerCertificateContext = current.Own,

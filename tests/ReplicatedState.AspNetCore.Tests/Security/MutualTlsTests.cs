@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using ReplicatedState.AspNetCore.InProcess;
@@ -240,24 +241,40 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     public async Task The_HTTP_endpoint_uses_the_same_certificate()
     {
         await using SecureCluster cluster = await StartAsync(1, Protect);
-        using var authority = X509CertificateLoader.LoadCertificateFromFile(_authority.CaFile);
-        using var handler = new SocketsHttpHandler
-        {
-            SslOptions =
-            {
-                CertificateChainPolicy = new()
-                {
-                    TrustMode = X509ChainTrustMode.CustomRootTrust,
-                    CustomTrustStore = { authority },
-                    RevocationMode = X509RevocationMode.NoCheck,
-                },
-            },
-        };
-        using var http = new HttpClient(handler);
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = Trusting() });
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync(cluster.Http(0, "/consensus/status"))).StatusCode);
         HttpResponseMessage plain = await http.GetAsync(cluster.Http(0, "/consensus/status", "http"));
         Assert.Equal(HttpStatusCode.BadRequest, plain.StatusCode);
         Assert.Equal("This port speaks HTTPS: use https://.\n", await plain.Content.ReadAsStringAsync());
+    }
+
+    /// <summary>A certificate is checked only in the handshake.</summary>
+    [Fact]
+    public async Task An_HTTP_connection_ends_at_its_maximum_age_only_if_it_has_a_certificate()
+    {
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
+        {
+            Protect(name, consensus);
+            consensus.Security.ConnectionMaxAge = TimeSpan.FromSeconds(2);
+        });
+        using X509Certificate2 billing = X509Certificate2.CreateFromPemFile(_authority.Issue("billing.pem", ["billing"]));
+        await using SslStream anonymous = await ConnectAsync([]);
+        await using SslStream named = await ConnectAsync([billing]);
+
+        Exception? end = await Record.ExceptionAsync(() => named.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromSeconds(25)));
+        Assert.True(end is null or IOException, end?.ToString());
+
+        await anonymous.WriteAsync("GET /consensus/status HTTP/1.1\r\nHost: localhost\r\n\r\n"u8.ToArray());
+        Assert.Equal("HTTP/1.1 200 OK", await new StreamReader(anonymous).ReadLineAsync());
+
+        async Task<SslStream> ConnectAsync(X509CertificateCollection own)
+        {
+            var stream = new SslStream(new TcpClient("127.0.0.1", cluster.Http(0, "/").Port).GetStream());
+            SslClientAuthenticationOptions options = Trusting();
+            (options.TargetHost, options.ClientCertificates) = ("127.0.0.1", own);
+            await stream.AuthenticateAsClientAsync(options);
+            return stream;
+        }
     }
 
     [Fact]
@@ -301,6 +318,16 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
         var ledger = new LedgerClient(client.Machine("ledger"));
         return (await Assert.ThrowsAsync<ClusterUnreachableException>(async () => await ledger.CountAsync())).Message;
     }
+
+    private SslClientAuthenticationOptions Trusting() => new()
+    {
+        CertificateChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            CustomTrustStore = { X509CertificateLoader.LoadCertificateFromFile(_authority.CaFile) },
+            RevocationMode = X509RevocationMode.NoCheck,
+        },
+    };
 
     private void Protect(string name, ConsensusOptions consensus)
     {
