@@ -105,7 +105,7 @@ internal sealed partial class BackupSchedule(
             || status.Groups.Any(static group => group.Leader.IsNone))
             return;
         _dueSinceMs ??= clock.MonotonicMs;
-        bool hasTurn = clock.MonotonicMs - _dueSinceMs >= BackupTurn.DelayOf(status) * IntervalMs;
+        bool hasTurn = BackupTurn.HasCome(BackupTurn.DelayOf(status), IntervalMs, clock.MonotonicMs - _dueSinceMs.Value, AgeMs);
         if (!hasTurn && clock.MonotonicMs < _listAtMs)
             return;
         _listAtMs = RepeatAtMs;

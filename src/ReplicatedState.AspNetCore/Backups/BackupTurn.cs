@@ -9,6 +9,17 @@ namespace ReplicatedState.AspNetCore.Backups;
 /// </remarks>
 internal static class BackupTurn
 {
+    /// <summary>After an outage a backup is overdue on all nodes at once. Their turns are still spread over this time.</summary>
+    private const long SpreadMsMin = 10 * 60_000;
+
+    /// <summary>Whether a node's turn has come. Its own wait begins anew with each restart, so the age of the backup counts too.</summary>
+    /// <param name="delay">The result of <see cref="DelayOf"/>.</param>
+    /// <param name="intervalMs">The time between two backups.</param>
+    /// <param name="waitedMs">How long this process has known that a backup is due.</param>
+    /// <param name="ageMs">The age of the newest backup; null if there is none.</param>
+    public static bool HasCome(double delay, long intervalMs, long waitedMs, long? ageMs) =>
+        waitedMs >= delay * intervalMs || (waitedMs >= delay * SpreadMsMin && !(ageMs - intervalMs < delay * intervalMs));
+
     /// <summary>The share of the interval: 0 for the first connected follower by name, less than 1 for others, 1 for a leader.</summary>
     public static double DelayOf(NodeStatus status)
     {

@@ -38,6 +38,15 @@ public sealed class BackupScheduleTests : IDisposable
         Assert.DoesNotContain(trio.Leader.Log.Messages, static line => line.Contains("Saved the backup"));
     }
 
+    [Theory]
+    [InlineData(1, 25.0, false)]
+    [InlineData(1, 48.0, true)]
+    [InlineData(1, null, true)]
+    [InlineData(0.01, 48.0, false)]
+    [InlineData(24, 25.0, true)]
+    public void A_leader_that_was_restarted_still_makes_up_for_the_followers(double waitedHours, double? ageHours, bool hasTurn) =>
+        Assert.Equal(hasTurn, BackupTurn.HasCome(delay: 1, 24 * HourMs, (long)(waitedHours * HourMs), (long?)(ageHours * HourMs)));
+
     [Fact]
     public async Task A_restart_repeats_no_backup_old_ones_expire_and_new_ones_have_the_new_key()
     {
