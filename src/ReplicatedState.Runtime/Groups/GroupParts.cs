@@ -101,7 +101,7 @@ internal sealed class GroupParts
         Encoding = new EncodingAgreement(
             node, group, view, Core, Machine, Machines?.Manifest, services.Peers, services.Handshake, services.EncodingNews);
 
-        Compaction = new LogCompaction(node, group, Core, log, Reports, backlog, space, Storage);
+        Compaction = new LogCompaction(node, group, Core, log, Reports, services.Peers, backlog, space, Storage);
         Capture = new SnapshotCapture(
             node,
             group,

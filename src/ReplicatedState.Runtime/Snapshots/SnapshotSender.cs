@@ -132,11 +132,13 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     {
         long beganMs = node.Clock.MonotonicMs;
         GroupStatus group = request.Client.Status;
-        bool leads = group.Role == RaftRole.Leader;
-        if (!leads || FindWhole(request, beganMs) is not { } snapshot)
+
+        // A member that has died in the queue would hold its turn until the transfer is given up, once for each group.
+        bool isWanted = group.Role == RaftRole.Leader && peers.Find(request.To) is { IsConnected: true };
+        if (!isWanted || FindWhole(request, beganMs) is not { } snapshot)
         {
             // Only the shard knows whether a newer snapshot has replaced this one. The core will ask again in any case.
-            if (leads)
+            if (isWanted)
                 request.Client.OnSnapshotLost(request.Position.Index);
             request.Client.OnSnapshotSent(request.To, arrived: false);
             return;

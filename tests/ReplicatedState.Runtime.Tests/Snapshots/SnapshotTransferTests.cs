@@ -122,6 +122,51 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void Members_that_died_while_they_waited_for_their_turn_do_not_get_it()
+    {
+        TestCluster cluster = WithStraggler(out _);
+        TestNode[] dying = [.. Enumerable.Range(0, 4).Select(_ => cluster.AddNewcomer())];
+        var observer = new TransferObserver(cluster);
+        observer.Fate = message => message.Kind == SnapshotMessageKind.Chunk ? FrameFate.Lost : FrameFate.Arrives;
+        Array.ForEach(dying, Join);
+        Array.ForEach(dying, static learner => learner.Kill());
+        observer.Fate = _ => FrameFate.Arrives;
+
+        TestNode successor = cluster.AddNewcomer();
+        Join(successor);
+
+        cluster.RunUntil(() => successor.Group()?.SnapshotsInstalled > 0, withinMs: Runtime.Snapshots.SnapshotSender.GiveUpAfterMs + 5000);
+
+        void Join(TestNode learner)
+        {
+            learner.Start();
+            cluster.Leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true);
+            cluster.RunFor(2000);
+        }
+    }
+
+    [Fact]
+    public void A_connected_follower_whose_lane_refuses_entries_for_a_while_needs_no_snapshot()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: Raft);
+        Write(cluster, 1);
+        cluster.AssertReplicasBecomeEqual();
+        TestNode slow = cluster.Nodes.First(node => !node.Leads());
+        cluster.Network.Judge = (_, to, lane, _) => to == slow.Address && lane == Lane.Bulk ? FrameFate.Breaks : FrameFate.Arrives;
+
+        for (int round = 0; round < 15; round++)
+        {
+            Write(cluster, 10);
+            cluster.RunFor(30);
+        }
+
+        Assert.InRange(cluster.Leader.Group()!.SnapshotIndex, 50UL, 200UL);
+        cluster.Network.Judge = null;
+        cluster.AssertReplicasBecomeEqual();
+        Assert.Equal(0, slow.Group()!.SnapshotsInstalled);
+    }
+
+    [Fact]
     public void A_follower_that_restarts_during_a_transfer_resumes_at_the_end_of_its_file()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);

@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 
@@ -13,6 +14,7 @@ internal sealed class LogCompaction(
     RaftCore core,
     GroupLog log,
     MemberReports reports,
+    PeerRegistry peers,
     SnapshotBacklog backlog,
     DiskSpace space,
     GroupStorage storage)
@@ -89,7 +91,11 @@ internal sealed class LogCompaction(
 
             // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
             ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
-            bool isUnreachable = progress.State == ProgressState.Probe && has == progress.Match;
+
+            // A full lane starts a probe too, and its follower is only slow. A leader that is short of space can't wait to find out.
+            bool isUnreachable = progress.State == ProgressState.Probe
+                && has == progress.Match
+                && (space.IsLow || peers.Find(member) is not { IsConnected: true });
             if (progress.State == ProgressState.Replicate && has > snapshotIndex)
                 _recipients.Remove(member);
             ulong heldMax = Math.Max(longest, snapshotInEntries * (_recipients.Contains(member) ? RecipientTimesMax : 1));
