@@ -48,6 +48,8 @@ internal sealed partial class NodeService(
         ProcessOne.Watch(); // again, since the application has installed its own handlers meanwhile
         foreach (string warning in configuration.Warnings)
             LogWarning(warning);
+        if (OpenFiles.Warning(configuration.Options.Transport.MaxConnections) is { } tooFew)
+            LogWarning(tooFew);
 
         PoolThreads.EnsureTwo();
 
