@@ -16,13 +16,14 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
-    public async Task A_search_asks_members_before_former_ones()
+    public async Task A_search_asks_configured_nodes_and_members_before_former_members()
     {
         var nodes = new Nodes();
-        await using var directory = new EndpointDirectory(["a:1", "b:1", "c:1"], nodes, static _ => { });
-        nodes.First.OnMembers!("b:1,d:1,e:1");
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        nodes.First.OnMembers!("b:1,c:1");
+        nodes.First.OnMembers!("c:1,d:1,e:1");
 
-        Assert.Equal(["b:1", "d:1", "a:1", "c:1"], directory.Besides(directory.Find("e:1")!).Select(static node => node.Address));
+        Assert.Equal(["e:1", "a:1", "c:1", "b:1"], directory.Besides(directory.Find("d:1")!).Select(static node => node.Address));
     }
 
     private sealed class Nodes : IClientEndpointFactory

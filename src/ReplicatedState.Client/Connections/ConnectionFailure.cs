@@ -48,7 +48,7 @@ internal static class ConnectionFailure
                 case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData }:
                     return "the host name is unknown";
                 case SocketException { SocketErrorCode: SocketError.TryAgain }:
-                    return "the host name is unknown, because no name server answered";
+                    return "the host name is unknown, because no name server answered in time";
                 case SocketException { SocketErrorCode: SocketError.HostUnreachable or SocketError.NetworkUnreachable }:
                     return "there is no network route to the host";
                 case SocketException { SocketErrorCode: SocketError.TimedOut } or TimeoutRejectedException or TimeoutException:

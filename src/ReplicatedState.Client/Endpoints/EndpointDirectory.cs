@@ -40,14 +40,14 @@ internal sealed class EndpointDirectory : IAsyncDisposable
         return endpoints[(Array.IndexOf(endpoints, endpoint) + 1) % endpoints.Length];
     }
 
-    /// <summary>Returns the other nodes, from the one after this on. Members come first: former ones may never answer.</summary>
+    /// <summary>Returns the other nodes, from the one after this on. Former members come last, because they may never answer.</summary>
     public IEnumerable<IClientEndpoint> Besides(IClientEndpoint endpoint)
     {
         IClientEndpoint[] endpoints = _endpoints;
         int at = Array.IndexOf(endpoints, endpoint);
         string[] members = Volatile.Read(ref _members);
-        return endpoints.Skip(at + 1).Concat(endpoints.Take(at))
-            .OrderBy(other => !members.Contains(other.Address, StringComparer.OrdinalIgnoreCase));
+        return endpoints.Skip(at + 1).Concat(endpoints.Take(at)).OrderBy(other =>
+            Array.IndexOf(endpoints, other) >= _configured && !members.Contains(other.Address, StringComparer.OrdinalIgnoreCase));
     }
 
     /// <summary>Returns the node at an address that another node named. Null if the address is invalid or the directory is full.</summary>

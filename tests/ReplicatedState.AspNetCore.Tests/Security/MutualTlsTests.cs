@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
 
@@ -249,8 +250,10 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     }
 
     /// <summary>A certificate is checked only in the handshake.</summary>
-    [Fact]
-    public async Task An_HTTP_connection_ends_at_its_maximum_age_only_if_it_has_a_certificate()
+    [Theory]
+    [InlineData("/consensus/status")]
+    [InlineData("/consensus/events")]
+    public async Task An_HTTP_connection_ends_at_its_maximum_age_only_if_it_has_a_certificate(string path)
     {
         await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
         {
@@ -260,12 +263,15 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
         using X509Certificate2 billing = X509Certificate2.CreateFromPemFile(_authority.Issue("billing.pem", ["billing"]));
         await using SslStream anonymous = await ConnectAsync([]);
         await using SslStream named = await ConnectAsync([billing]);
+        await named.WriteAsync(Get(path));
 
         Exception? end = await Record.ExceptionAsync(() => named.CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromSeconds(25)));
         Assert.True(end is null or IOException, end?.ToString());
 
-        await anonymous.WriteAsync("GET /consensus/status HTTP/1.1\r\nHost: localhost\r\n\r\n"u8.ToArray());
+        await anonymous.WriteAsync(Get("/consensus/status"));
         Assert.Equal("HTTP/1.1 200 OK", await new StreamReader(anonymous).ReadLineAsync());
+
+        static byte[] Get(string path) => Encoding.ASCII.GetBytes($"GET {path} HTTP/1.1\r\nHost: localhost\r\n\r\n");
 
         async Task<SslStream> ConnectAsync(X509CertificateCollection own)
         {

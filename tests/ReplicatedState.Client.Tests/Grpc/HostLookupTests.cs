@@ -37,7 +37,7 @@ public sealed class HostLookupTests
         Task<IPAddress[]> first = ResolveAsync();
         _time.Advance(ConnectTimeout - TimeSpan.FromMilliseconds(100));
         SocketException failure = await Assert.ThrowsAsync<SocketException>(() => first);
-        Assert.Equal("the host name is unknown, because no name server answered", ConnectionFailure.Reason(failure));
+        Assert.Equal("the host name is unknown, because no name server answered in time", ConnectionFailure.Reason(failure));
         await Task.Run(() => _questions[0].SetResult(Old)); // outside the test's context, the look-up ends at once
 
         Task<IPAddress[]> second = ResolveAsync();

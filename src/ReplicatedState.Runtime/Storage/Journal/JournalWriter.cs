@@ -93,8 +93,10 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         return true;
     }
 
-    /// <summary>Whether the disk has space for more records, with the zeros behind them.</summary>
-    public bool HasRoomFor(long bytes) => disk.FreeBytes(directory) >= _gatheredBytes + bytes + options.ZeroFillBytes;
+    /// <summary>Whether more records fit into the file as it is, or the disk has space for them and the zeros behind them.</summary>
+    public bool HasRoomFor(long bytes) =>
+        Active.End + JournalRecord.HeaderBytes + bytes <= _filledTo
+        || disk.FreeBytes(directory) >= _gatheredBytes + bytes + options.ZeroFillBytes;
 
     /// <summary>Writes more zeros when few are left, so that this needn't happen within a sync; false if it wasn't due.</summary>
     public bool FillAhead()
