@@ -267,6 +267,8 @@ internal static class CollectionCodecEmitter
         if (kind == CollectionComparer.Order)
             return ComparesText(type, codecs) ? "global::System.StringComparer.Ordinal" : null;
         TypeUse compared = Compared(type);
+        if (codecs[compared] is { Shape: TypeShape.Nullable } nullable && codecs[nullable.Arguments[0]].HasWeakHash)
+            return $"{UntrustedComparer}.ForNullable<{codecs.TypeName(nullable.Arguments[0])}>()";
         return codecs[compared].HasWeakHash ? $"{UntrustedComparer}.For<{codecs.TypeName(compared)}>()" : null;
     }
 

@@ -17,7 +17,9 @@ internal static class DispatchEmitter
             EmitSwitch(code, machine, codecs, isCommand: true);
             EmitSwitch(code, machine, codecs, isCommand: false);
             PagedQueryEmitter.EmitDispatch(code, machine, codecs);
-            EmitValidate(code, machine, codecs);
+            EmitValidate(code, machine, codecs, alsoAtFirstLevel: true);
+            if (machine.Commands.Any(codecs.NeedsLevel))
+                EmitValidate(code, machine, codecs, alsoAtFirstLevel: false);
         }
     });
 
@@ -80,11 +82,11 @@ internal static class DispatchEmitter
         }
     }
 
-    private static void EmitValidate(CodeWriter code, MachineModel machine, CodecCalls codecs)
+    private static void EmitValidate(CodeWriter code, MachineModel machine, CodecCalls codecs, bool alsoAtFirstLevel)
     {
+        string name = alsoAtFirstLevel ? "ValidateCommand" : "ValidateCommandAboveFirstLevel";
         code.BeginContractMember();
-        using (code.Open(
-            $"static int global::ReplicatedState.IReplicatedStateMachine<{machine.FullName()}>.ValidateCommand(ref {Reader} command)"))
+        using (code.Open($"static int global::ReplicatedState.IReplicatedStateMachine<{machine.FullName()}>.{name}(ref {Reader} command)"))
         {
             code.Line($"uint id = {CallFormat}.ReadHeader(ref command, out int argumentCount);");
             using (code.Open("switch (id)"))
@@ -93,7 +95,7 @@ internal static class DispatchEmitter
                 {
                     string envelope = $"{machine.Wire()}.{call.Envelope()}";
                     string check = codecs.HasCheck(call) ? ", onlyChecks: true" : "";
-                    if (codecs.NeedsLevel(call) && !call.IsRetired)
+                    if (alsoAtFirstLevel && codecs.NeedsLevel(call) && !call.IsRetired)
                     {
                         // The arguments must be readable at both behaviour levels, because either one may be in effect when the command is
                         // executed.
@@ -115,7 +117,8 @@ internal static class DispatchEmitter
                         continue;
                     }
 
-                    code.Line($"    {envelope}.Read(ref command, argumentCount{check});");
+                    string origin = codecs.NeedsLevel(call) ? $", {DecodeOrigin}.Command" : "";
+                    code.Line($"    {envelope}.Read(ref command, argumentCount{origin}{check});");
                     code.Line($"    return {call.RequiredVersion()};");
                 }
 

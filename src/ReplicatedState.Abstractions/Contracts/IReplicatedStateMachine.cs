@@ -38,4 +38,10 @@ public interface IReplicatedStateMachine<TSelf> : IStateMachine
     /// The arguments can't be decoded, or there are more than the command has parameters.
     /// </exception>
     static abstract int ValidateCommand(ref MessagePackReader command);
+
+    /// <summary>
+    /// The same for a command that is never executed at behaviour level 1, which runs the setters of arguments in another order.
+    /// </summary>
+    /// <inheritdoc cref="ValidateCommand"/>
+    static virtual int ValidateCommandAboveFirstLevel(ref MessagePackReader command) => TSelf.ValidateCommand(ref command);
 }

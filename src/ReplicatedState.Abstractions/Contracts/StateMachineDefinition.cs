@@ -11,6 +11,7 @@ public sealed class StateMachineDefinition
     private readonly Func<IStateMachine> _create;
     private readonly Func<IStateMachineChannel, object> _createClient;
     private readonly Validator _validateCommand;
+    private readonly Validator _validateAboveFirstLevel;
     private readonly Func<JsonCalls> _json;
 
     private StateMachineDefinition(
@@ -20,6 +21,7 @@ public sealed class StateMachineDefinition
         Func<IStateMachine> create,
         Func<IStateMachineChannel, object> createClient,
         Validator validateCommand,
+        Validator validateAboveFirstLevel,
         Func<JsonCalls> json)
     {
         Manifest = manifest;
@@ -28,6 +30,7 @@ public sealed class StateMachineDefinition
         _create = create;
         _createClient = createClient;
         _validateCommand = validateCommand;
+        _validateAboveFirstLevel = validateAboveFirstLevel;
         _json = json;
     }
 
@@ -55,6 +58,7 @@ public sealed class StateMachineDefinition
             TMachine.Create,
             TMachine.CreateClient,
             TMachine.ValidateCommand,
+            TMachine.ValidateCommandAboveFirstLevel,
             static () => TMachine.Json);
 
     /// <summary>Creates a machine in its initial state.</summary>
@@ -69,17 +73,21 @@ public sealed class StateMachineDefinition
     /// <exception cref="InvalidCommandException">
     /// The arguments can't be decoded, there are more than the command has parameters, or bytes follow the command.
     /// </exception>
-    public int ValidateCommand(in ReadOnlySequence<byte> command)
+    public int ValidateCommand(in ReadOnlySequence<byte> command) => ValidateCommand(command, BehaviorLevels.Oldest);
+
+    /// <summary>Decodes a command that will be executed at this behaviour level, or a later one.</summary>
+    internal int ValidateCommand(in ReadOnlySequence<byte> command, int behaviorLevel)
     {
+        Validator validate = behaviorLevel >= BehaviorLevels.CheckedTimers ? _validateAboveFirstLevel : _validateCommand;
         var reader = new MessagePackReader(command);
-        int since = BatchFormat.IsBatch(reader) ? ValidateBatch(ref reader) : _validateCommand(ref reader);
+        int since = BatchFormat.IsBatch(reader) ? ValidateBatch(ref reader, validate) : validate(ref reader);
         if (!reader.End)
             throw new InvalidCommandException($"{reader.Sequence.Slice(reader.Position).Length} bytes follow the command.");
         return since;
     }
 
     /// <summary>One invalid command makes the whole batch invalid.</summary>
-    private int ValidateBatch(ref MessagePackReader reader)
+    private static int ValidateBatch(ref MessagePackReader reader, Validator validate)
     {
         int since = 0;
         int count = BatchFormat.ReadHeader(ref reader);
@@ -88,7 +96,7 @@ public sealed class StateMachineDefinition
             try
             {
                 BatchFormat.CheckCommand(reader);
-                since = Math.Max(since, _validateCommand(ref reader));
+                since = Math.Max(since, validate(ref reader));
             }
             catch (InvalidCommandException error)
             {

@@ -25,6 +25,18 @@ internal static class BehaviorLevels
     /// <summary>A kept reply includes the position of the entry that executed its command.</summary>
     public const int PlacesKept = 3;
 
+    /// <summary>A new term extends sessions and idempotency keys by the time since the last entry, instead of renewing them.</summary>
+    public const int PausedExpiry = 4;
+
+    /// <summary>
+    /// A command that can't be decoded can't be scheduled. Arguments needn't also be readable in the way of <see cref="Oldest"/>. A command
+    /// that throws uses up its timers' ids, and one that cancels timers has their bytes for new ones.
+    /// </summary>
+    public const int CheckedTimers = 4;
+
+    /// <summary>An <see cref="EndOfStreamException"/> fails its command instead of halting the machine.</summary>
+    public const int TruncatedInput = 4;
+
     /// <summary>The newest level that this build supports.</summary>
-    public const int Newest = Retirement;
+    public const int Newest = PausedExpiry;
 }

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace ReplicatedState;
 
 /// <summary>What a command can read and do besides its arguments and the state. All values are equal on every replica.</summary>
@@ -84,10 +86,13 @@ public sealed class CommandContext
     /// <returns>The timer's id, for <see cref="Cancel"/>.</returns>
     /// <remarks>
     /// Timers fire in the order of their due time, and at equal due times in the order in which they were set. If the command that sets a
-    /// timer throws, the timer is not set.
+    /// timer throws, the timer is not set. At most 256 timers fire before one entry, so commands can overtake a larger backlog.
     /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="after"/> is negative or longer than 100 years.</exception>
-    /// <exception cref="ArgumentException"><paramref name="command"/> is the default value, or belongs to another machine.</exception>
+    /// <exception cref="ArgumentException">
+    /// <paramref name="command"/> is the default value, belongs to another machine, or, from behaviour level 4 on, has an argument that a
+    /// client couldn't send.
+    /// </exception>
     /// <exception cref="CommandRejectedException">
     /// The machine already has 65 536 timers, or 16 MiB of commands in them (<c>too_many_timers</c>).
     /// </exception>
@@ -102,15 +107,17 @@ public sealed class CommandContext
             throw new ArgumentException(
                 "There is no command to schedule; the generated class of the machine's commands makes one.", nameof(command));
         CommandEffects effects = RunningEffects;
-        if (command.Machine != effects.MachineName)
+        string machine = effects.Definition.Manifest.Name;
+        if (command.Machine != machine)
             throw new ArgumentException(
-                $"The command '{command.Name}' is one of the machine '{command.Machine}', and this is '{effects.MachineName}'.",
-                nameof(command));
+                $"The command '{command.Name}' is one of the machine '{command.Machine}', and this is '{machine}'.", nameof(command));
         if (command.Since > MachineVersion)
             throw new InvalidOperationException(
                 $"The command '{command.Name}' came with machine version {command.Since}, and version {MachineVersion} is in effect.");
+        if (BehaviorLevel >= BehaviorLevels.CheckedTimers)
+            RequireDecodable(command, effects.Definition);
         long afterMs = (after.Ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond;
-        return effects.Timers.Set(Now.ToUnixTimeMilliseconds() + afterMs, Caller, command.Bytes);
+        return effects.Timers.Set(Now.ToUnixTimeMilliseconds() + afterMs, Caller, command.Bytes, BehaviorLevel);
     }
 
     /// <summary>
@@ -146,6 +153,19 @@ public sealed class CommandContext
     private CommandEffects RunningEffects =>
         Effects
         ?? throw new InvalidOperationException("Timers are set and cancelled, and events emitted, by commands that a runtime executes.");
+
+    /// <summary>A timer whose command can't be decoded would halt every replica when it fires.</summary>
+    private void RequireDecodable(MachineCommand command, StateMachineDefinition definition)
+    {
+        try
+        {
+            definition.ValidateCommand(new ReadOnlySequence<byte>(command.Bytes), BehaviorLevel);
+        }
+        catch (Exception error) when (error is InvalidCommandException or UnknownCommandException)
+        {
+            throw new ArgumentException($"The command '{command.Name}' can't be scheduled: {error.Message}", nameof(command), error);
+        }
+    }
 
     /// <summary>
     /// Prepares the context for one command. <paramref name="ordinal"/> distinguishes the commands of one log entry: 0 is the entry's own

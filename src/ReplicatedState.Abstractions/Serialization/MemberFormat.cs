@@ -1,3 +1,4 @@
+using System.Globalization;
 using MessagePack;
 
 namespace ReplicatedState.Serialization;
@@ -47,8 +48,14 @@ public static class MemberFormat
     /// <exception cref="NotSupportedException">The value would be restored as another type.</exception>
     public static void RequireKept<T>(string member, IEnumerable<T>? value, IEnumerable<T>? first, bool isReadOnly)
     {
-        if (value is null || (CanBeFilled(first) && value.GetType() == first!.GetType()))
+        if (value is null)
             return;
+        if (CanBeFilled(first) && value.GetType() == first!.GetType())
+        {
+            RequireSameComparer(member, value, first, static set => set is HashSet<T> hashed ? KindOf(hashed.Comparer) : OrderOf(set));
+            return;
+        }
+
         bool wasSet = CanBeFilled(first) && IsSet(first!);
         if (wasSet || (IsSet(value) && !(isReadOnly && HasDefaultComparer(value))))
         {
@@ -72,6 +79,24 @@ public static class MemberFormat
             throw new NotSupportedException(
                 $"The state '{member}' is a {value.GetType()} behind an interface, and would come back as a {restored}. "
                 + "Declare the member with the type that it has, or fill the collection of its initializer.");
+        RequireSameComparer(member, value, first, OrderOf);
+    }
+
+    /// <summary>Rejects a dictionary that would be restored as another type, or with another comparer.</summary>
+    /// <inheritdoc cref="RequireType{T}"/>
+    public static void RequireType<TKey, TValue>(
+        string member, IEnumerable<KeyValuePair<TKey, TValue>>? value, IEnumerable<KeyValuePair<TKey, TValue>>? first, Type otherwise)
+    {
+        RequireType<KeyValuePair<TKey, TValue>>(member, value, first, otherwise);
+#pragma warning disable CS8714 // the keys of a dictionary that exists aren't null
+        RequireSameComparer(member, value, first, static map => map switch
+        {
+            SortedDictionary<TKey, TValue> sorted => KindOf(sorted.Comparer),
+            SortedList<TKey, TValue> sorted => KindOf(sorted.Comparer),
+            OrderedDictionary<TKey, TValue> ordered => KindOf(ordered.Comparer),
+            _ => null,
+        });
+#pragma warning restore CS8714
     }
 
     /// <summary>Clears and returns the collection that an initializer created; null if there is none, or it can't be filled.</summary>
@@ -83,6 +108,18 @@ public static class MemberFormat
         collection.Clear();
         return collection;
     }
+
+    /// <summary>Behind an interface, a snapshot records only the comparer of the interface's usual type.</summary>
+    private static void RequireSameComparer<T>(
+        string member, IEnumerable<T>? value, IEnumerable<T>? first, Func<IEnumerable<T>, object?> kindOf)
+    {
+        if (value is not null && first is not null && kindOf(value) is { } kind && !kind.Equals(kindOf(first)))
+            throw new NotSupportedException(
+                $"The state '{member}' is a {value.GetType()} behind an interface, and has another comparer than its initializer gave it. "
+                + "Declare the member with the type that it has, or fill the collection of its initializer.");
+    }
+
+    private static object? OrderOf<T>(IEnumerable<T> set) => set is SortedSet<T> sorted ? KindOf(sorted.Comparer) : null;
 
     private static bool CanBeFilled<T>(IEnumerable<T>? first) => first is ICollection<T> { IsReadOnly: false } and not Array;
 
@@ -98,10 +135,16 @@ public static class MemberFormat
     private static object KindOf<T>(IEqualityComparer<T> comparer) =>
         ComparerFormat.TryNumber(comparer) ?? (ComparerFormat.IsDefault(comparer)
             ? typeof(T) == typeof(string) ? ComparerFormat.Ordinal : typeof(EqualityComparer<T>)
-            : comparer.GetType());
+            : KindOfOther(comparer));
 
     private static object KindOf<T>(IComparer<T> comparer) =>
-        ComparerFormat.TryNumber(comparer) ?? (ComparerFormat.IsDefault(comparer) ? typeof(Comparer<T>) : comparer.GetType());
+        ComparerFormat.TryNumber(comparer) ?? (ComparerFormat.IsDefault(comparer) ? typeof(Comparer<T>) : KindOfOther(comparer));
+
+    /// <summary>The comparers of cultures have one type. Only their options count: an initializer may run in any culture.</summary>
+    private static object KindOfOther(object comparer) =>
+        comparer is StringComparer text && StringComparer.IsWellKnownCultureAwareComparer(text, out _, out CompareOptions options)
+            ? $"a culture's, with the options {options}"
+            : comparer.GetType();
 
     private static void WriteChange(ref MessagePackWriter writer, string member, object kind, object first, bool isMap)
     {

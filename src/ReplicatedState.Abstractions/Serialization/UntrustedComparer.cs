@@ -16,10 +16,25 @@ public static class UntrustedComparer
     public static IEqualityComparer<T> For<T>()
         where T : struct => Seeded<T>.Instance;
 
+    /// <summary>Returns the comparer of a nullable type.</summary>
+    /// <typeparam name="T">A type that <see cref="For"/> accepts.</typeparam>
+    public static IEqualityComparer<T?> ForNullable<T>()
+        where T : struct => SeededNullable<T>.Instance;
+
     /// <summary>Whether a comparer is one of these. They compare like the default comparer.</summary>
     internal static bool IsSeeded(object comparer) => comparer is ISeeded;
 
     private interface ISeeded;
+
+    private sealed class SeededNullable<T> : EqualityComparer<T?>, ISeeded
+        where T : struct
+    {
+        public static readonly SeededNullable<T> Instance = new();
+
+        public override bool Equals(T? x, T? y) => Default.Equals(x, y);
+
+        public override int GetHashCode(T? obj) => obj is { } value ? Seeded<T>.Instance.GetHashCode(value) : 0;
+    }
 
     private sealed class Seeded<T> : EqualityComparer<T>, ISeeded
         where T : struct
@@ -67,9 +82,9 @@ public static class UntrustedComparer
 
         private static int Hash(ReadOnlySpan<byte> bytes)
         {
-            var hash = default(HashCode);
-            hash.AddBytes(bytes);
-            return hash.ToHashCode();
+            // HashCode has collisions that hold for every seed. The hash of strings is made for untrusted input.
+            int hash = string.GetHashCode(MemoryMarshal.Cast<byte, char>(bytes));
+            return bytes.Length % 2 == 0 ? hash : hash + bytes[^1];
         }
 
         /// <summary>Normalizes the scale, because 1.0 and 1.00 are equal, and so are 0 and −0.</summary>

@@ -21,6 +21,7 @@ internal sealed partial class TimerQueue
     private ulong _lastSetId;
     private long _bytes;
     private long _bytesSet;
+    private long _bytesCancelled;
 
     /// <summary>The number of timers that are set.</summary>
     public int Count => _byDue.Count;
@@ -33,15 +34,15 @@ internal sealed partial class TimerQueue
 
     /// <summary>Sets a timer on behalf of the running command.</summary>
     /// <exception cref="CommandRejectedException">The machine has too many timers, or too many bytes in them.</exception>
-    public TimerId Set(long dueMs, string caller, ReadOnlyMemory<byte> command)
+    public TimerId Set(long dueMs, string caller, ReadOnlyMemory<byte> command, int behaviorLevel)
     {
         var call = new ScheduledCall(_lastSetId + 1, dueMs, caller, command);
         if (_byDue.Count + _set.Count - _cancelled.Count >= CountMax)
             throw new CommandRejectedException("too_many_timers", $"The machine has {CountMax} timers, and may not have more.");
-        if (_bytes + _bytesSet + call.SizeBytes > BytesMax)
+        long bytes = _bytes + _bytesSet - (behaviorLevel >= BehaviorLevels.CheckedTimers ? _bytesCancelled : 0);
+        if (bytes + call.SizeBytes > BytesMax)
             throw new CommandRejectedException(
-                "too_many_timers",
-                $"The commands of the machine's timers have {_bytes + _bytesSet} bytes, and may not have more than {BytesMax}.");
+                "too_many_timers", $"The commands of the machine's timers have {bytes} bytes, and may not have more than {BytesMax}.");
         _lastSetId++;
         _bytesSet += call.SizeBytes;
         _set.Add(call);
@@ -63,7 +64,10 @@ internal sealed partial class TimerQueue
             return true;
         }
 
-        return _byId.ContainsKey(timer.Value) && _cancelled.Add(timer.Value);
+        if (!_byId.TryGetValue(timer.Value, out ScheduledCall? cancelled) || !_cancelled.Add(timer.Value))
+            return false;
+        _bytesCancelled += cancelled.SizeBytes;
+        return true;
     }
 
     /// <summary>Applies the running command's changes to the timers, after it has run.</summary>
@@ -86,8 +90,11 @@ internal sealed partial class TimerQueue
         _set.Clear();
         _cancelled.Clear();
         _lastSetId = _lastId;
-        _bytesSet = 0;
+        _bytesSet = _bytesCancelled = 0;
     }
+
+    /// <summary>Keeps the ids that the running command has drawn from being used again, also after a rollback.</summary>
+    public void UseUpIds() => _lastId = _lastSetId;
 
     /// <summary>Removes and returns the next timer that is due.</summary>
     /// <inheritdoc cref="NextDue"/>

@@ -102,7 +102,7 @@ internal sealed class SharedReads(Func<GroupReplica?> find, Action<GroupReplica,
             SettledReplies.Shared.Add(this);
         }
 
-        /// <summary>In the pool's own context, each query would allocate another one for the invariant culture.</summary>
+        /// <summary>In the pool's own context, each query would switch to the invariant culture and back.</summary>
         public void Execute()
         {
             if (Replica!.Shard.Context is { } context)

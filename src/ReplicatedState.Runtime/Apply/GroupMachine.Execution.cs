@@ -114,7 +114,7 @@ public sealed partial class GroupMachine
         }
         catch (Exception exception) when (exception is not InvalidCommandException || IsUnderstood(command))
         {
-            if (ReplicaLocalFailure.Explains(exception))
+            if (ReplicaLocalFailure.Explains(exception, InEffect.Level))
                 return Halt(
                     entry.Index,
                     $"its command threw {exception.GetType()}, which other replicas may not have thrown; remove the cause and restart",
@@ -125,7 +125,7 @@ public sealed partial class GroupMachine
             _observer.OnCommandFailed(entry.Index, exception);
         }
 
-        _effects.Rollback();
+        _effects.RollbackCommand(InEffect.Level);
         return true;
     }
 
@@ -139,7 +139,7 @@ public sealed partial class GroupMachine
             return false;
         try
         {
-            _definition.ValidateCommand(new ReadOnlySequence<byte>(command));
+            _definition.ValidateCommand(new ReadOnlySequence<byte>(command), InEffect.Level);
             return true;
         }
         catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)

@@ -117,7 +117,7 @@ public sealed partial class GroupMachine
         EffectiveVersion version = EffectiveVersion.Decode(reader.ReadInt32());
         Require(version.Machine >= 1, $"its machine version is {version.Machine}");
         CallHistory history = CallHistory.Read(ref reader, _secret, logTimeMs);
-        var effects = new CommandEffects(manifest.Name, _definition.Create())
+        var effects = new CommandEffects(_definition, _definition.Create())
         {
             Timers = TimerQueue.Read(ref reader),
             Events = EventLog.Read(ref reader)

@@ -51,7 +51,7 @@ public sealed partial class GroupMachine
             .ToDictionary(static query => query.Id, static query => query.Since);
         _history = new CallHistory(genesis.Limits, genesis.Secret);
         InEffect = new EffectiveVersion(genesis.MachineVersion, genesis.BehaviorLevel);
-        _effects = _context.Effects = new CommandEffects(definition.Manifest.Name, definition.Create());
+        _effects = _context.Effects = new CommandEffects(definition, definition.Create());
         HaltWhereUnknown(1, InEffect);
     }
 
@@ -144,7 +144,9 @@ public sealed partial class GroupMachine
         Invariant.Holds(entry.LogTimeMs >= LogTimeMs, "log time never goes back");
 
         UInt128 hashBefore = _hash.Value;
-        _history.Advance(entry.LogTimeMs, firstOfTerm: entry.Term > AppliedTerm);
+        if (entry.Term > AppliedTerm)
+            _history.BeginTerm(entry.LogTimeMs, InEffect.Level);
+        _history.Advance(entry.LogTimeMs);
         if (!TryFireTimers(entry) || !TryExecute(entry, out ReplicatedReply reply, out uint commandId, out string? localMessage))
         {
             // The effects of timers before the entry belong to the entry. A halted replica continues to report its hash, which has to be

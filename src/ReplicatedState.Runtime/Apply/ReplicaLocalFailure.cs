@@ -17,13 +17,15 @@ namespace ReplicatedState.Runtime.Apply;
 internal static class ReplicaLocalFailure
 {
     /// <summary>True if the exception, or one that it wraps, may have occurred on this replica alone.</summary>
-    public static bool Explains(Exception exception)
+    public static bool Explains(Exception exception, int behaviorLevel)
     {
         for (Exception? at = exception; at is not null; at = at.InnerException)
         {
-            if (IsLocal(at))
+            // Commands have only streams in memory, such as over an argument that a client has cut short.
+            if (IsLocal(at) && !(at is EndOfStreamException && behaviorLevel >= BehaviorLevels.TruncatedInput))
                 return true;
-            if (at is AggregateException { InnerExceptions.Count: > 1 } several && several.InnerExceptions.Any(Explains))
+            if (at is AggregateException { InnerExceptions.Count: > 1 } several
+                && several.InnerExceptions.Any(inner => Explains(inner, behaviorLevel)))
                 return true;
         }
 

@@ -24,6 +24,8 @@ internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<Watched
 
     public static int ValidateCommand(ref MessagePackReader command) => TMachine.ValidateCommand(ref command);
 
+    public static int ValidateCommandAboveFirstLevel(ref MessagePackReader command) => TMachine.ValidateCommandAboveFirstLevel(ref command);
+
     void IStateMachine.Apply(ref MessagePackReader command, CommandContext context, ref MessagePackWriter reply)
     {
         if (CurrentRun.Value is not { } run)

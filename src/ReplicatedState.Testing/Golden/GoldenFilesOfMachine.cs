@@ -117,7 +117,7 @@ public sealed class GoldenFiles<TMachine>
 
     private UInt128 Migrated(IStateMachine machine, GoldenFile from)
     {
-        var context = new CommandContext { Effects = new CommandEffects(_definition.Manifest.Name, machine) };
+        var context = new CommandContext { Effects = new CommandEffects(_definition, machine) };
         for (int version = from.Version + 1; version <= _definition.Manifest.Version; version++)
         {
             context.Begin(ProbeRecording.StampOf(index: 0, nowMs: 0, timer: null, version, from.Level));

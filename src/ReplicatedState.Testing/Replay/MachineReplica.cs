@@ -13,7 +13,7 @@ namespace ReplicatedState.Testing.Replay;
 /// </summary>
 internal sealed class MachineReplica(StateMachineDefinition definition)
 {
-    private readonly CommandContext _context = new() { Effects = new CommandEffects(definition.Manifest.Name, definition.Create()) };
+    private readonly CommandContext _context = new() { Effects = new CommandEffects(definition, definition.Create()) };
 
     public IStateMachine Machine => Effects.Machine;
 
@@ -40,7 +40,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
         if (reply.Status == ReplyStatus.Ok)
             Effects.Commit(stamp.Index, stamp.Now.ToUnixTimeMilliseconds());
         else
-            Effects.Rollback();
+            Effects.RollbackCommand(_context.BehaviorLevel);
         return reply;
     }
 

@@ -22,6 +22,19 @@ public sealed class UntrustedComparerTests
 
         Assert.Single(colliding.Select(static key => key.GetHashCode()).Distinct());
         Assert.True(colliding.Select(UntrustedComparer.For<long>().GetHashCode).Distinct().Count() > 990);
+        Assert.True(colliding.Select(static key => UntrustedComparer.ForNullable<long>().GetHashCode(key)).Distinct().Count() > 990);
+    }
+
+    [Fact]
+    public void Keys_that_collide_in_HashCode_under_every_seed_get_different_hash_codes()
+    {
+        // HashCode is xxHash32: it adds each word times Prime3, rotates by 17 bits, and multiplies by Prime4.
+        const uint InverseOfPrime3 = 2828982549, Prime4 = 668265263;
+        long[] colliding = [.. Enumerable.Range(0, 1000).Select(static k =>
+            unchecked(((long)(0u - ((uint)k * Prime4 * InverseOfPrime3)) << 32) | (((uint)k << 15) * InverseOfPrime3)))];
+
+        Assert.InRange(colliding.Select(static key => HashCode.Combine((int)key, (int)(key >> 32))).Distinct().Count(), 1, 2);
+        Assert.True(colliding.Select(UntrustedComparer.For<long>().GetHashCode).Distinct().Count() > 990);
     }
 
     [Fact]

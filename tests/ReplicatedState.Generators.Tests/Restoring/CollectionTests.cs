@@ -98,6 +98,40 @@ public sealed class CollectionTests
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("IDictionary<string, int>", "SortedDictionary<string, int>", "Ordinal")]
+    [InlineData("IDictionary<string, int>", "SortedList<string, int>", "Ordinal")]
+    [InlineData("ISet<string>", "SortedSet<string>", "Ordinal")]
+    [InlineData("ICollection<string>", "HashSet<string>", "Ordinal")]
+    [InlineData("Dictionary<string, int>", "Dictionary<string, int>", "InvariantCulture")]
+    public void A_changed_comparer_that_a_snapshot_would_lose_is_refused(string declared, string type, string comparer)
+    {
+        string source = $$"""
+            [ReplicatedStateMachine("names")]
+            public sealed partial class Names
+            {
+                [State] private {{declared}} _names = new {{type}}(StringComparer.{{comparer}});
+                [Command] public void Clear() => _names = new {{type}}(StringComparer.{{comparer}});
+                [Command] public void IgnoreCase() => _names = new {{type}}(StringComparer.{{comparer}}IgnoreCase);
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var names = new InMemoryNamesClient();
+                    names.ClearAsync().AsTask().Wait();
+                    Restart.Of(names.Machine);
+                    names.IgnoreCaseAsync().AsTask().Wait();
+                    try { Restart.Of(names.Machine); }
+                    catch (NotSupportedException refusal) { return refusal.Message; }
+                    return "restored";
+                }
+            }
+            """;
+        Assert.Contains("has another comparer than its initializer gave it", Trial.Run(source), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_comparer_that_reads_another_member_finds_it_already_restored()
     {

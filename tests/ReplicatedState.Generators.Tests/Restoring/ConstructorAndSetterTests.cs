@@ -112,6 +112,38 @@ public sealed class ConstructorAndSetterTests
     }
 
     [Fact]
+    public void A_setter_that_checks_against_another_member_accepts_a_valid_argument_also_in_a_timer()
+    {
+        const string Source = """
+            public sealed class Tank { public int Level { get; set => field = value <= Capacity ? value : throw new ArgumentException(); } public int Capacity { get; set; } }
+
+            [ReplicatedStateMachine("tanks")]
+            public sealed partial class Tanks
+            {
+                [State] private int _sum;
+                [Command] public int Add(Tank tank) => _sum += tank.Level;
+                [Command] public void Later(Tank tank, CommandContext context) => context.Schedule(TimeSpan.Zero, TanksCommands.Add(tank));
+                [Command] public void Spoil(CommandContext context) => context.Schedule(TimeSpan.Zero, TanksCommands.Add(null!));
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var tanks = new InMemoryTanksClient();
+                    var tank = new Tank { Capacity = 10, Level = 7 };
+                    tanks.LaterAsync(tank).AsTask().Wait();
+                    string refused = "";
+                    try { tanks.SpoilAsync().AsTask().GetAwaiter().GetResult(); }
+                    catch (CommandFailedException failure) { refused = failure.ExceptionType; }
+                    return $"{tanks.AddAsync(tank).AsTask().Result}; {refused}";
+                }
+            }
+            """;
+        Assert.Equal("14; System.ArgumentException", Trial.Run(Source));
+    }
+
+    [Fact]
     public void A_value_that_the_constructor_would_refuse_is_restored_from_a_snapshot()
     {
         const string Source = """

@@ -49,12 +49,12 @@ public sealed class RollOutTests(PackedFeed feed)
         }
 
         Assert.Equal("1 1", await LevelsAsync(nodes, node: 0));
-        Assert.Contains("Behaviour level 3 is in effect.", await nodes.AskAsync(1, "raise"), StringComparison.Ordinal);
+        Assert.Contains("Behaviour level 4 is in effect.", await nodes.AskAsync(1, "raise"), StringComparison.Ordinal);
         await load.GoesOnAsync(answers: 50);
         await load.EndAsync();
         for (int node = 0; node < 3; node++)
             await Eventually.HoldsAsync(
-                $"level 3 on node {node + 1}", async () => await LevelsAsync(nodes, node) == "3 3", () => nodes.Outputs);
+                $"level 4 on node {node + 1}", async () => await LevelsAsync(nodes, node) == "4 4", () => nodes.Outputs);
 
         await DrawUnbiasedBitsAsync(nodes);
         await nodes.AskAsync(2, "compare");

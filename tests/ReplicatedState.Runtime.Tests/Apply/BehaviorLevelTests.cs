@@ -16,7 +16,7 @@ public sealed class BehaviorLevelTests
     public void Random_numbers_depend_on_the_behaviour_level_so_that_an_old_log_replays_unchanged()
     {
         string[] old = [Draw(), Draw()];
-        Raise(new EffectiveVersion(1, 2));
+        _replica.Raise(new EffectiveVersion(1, 2));
         string[] now = [Draw(), Draw()];
 
         Assert.Equal(old[0][..16], old[1][..16]);
@@ -32,18 +32,28 @@ public sealed class BehaviorLevelTests
     [Fact]
     public void A_library_exception_that_a_command_throws_is_a_failure_like_any_other()
     {
-        Raise(new EffectiveVersion(1, 2));
+        _replica.Raise(new EffectiveVersion(1, 2));
         Assert.Equal(ReplyStatus.Failed, _replica.CallOnce(Tally.Throw("invalid-command"))!.Status);
         Assert.Null(_replica.Machine.HaltReason);
         Assert.Null(_replica.CallOnce([.. Tally.Add("a", 1), 0xC0]));
         Assert.NotNull(_replica.Machine.HaltReason);
     }
 
+    [Theory]
+    [InlineData(BehaviorLevels.TruncatedInput - 1, null)]
+    [InlineData(BehaviorLevels.TruncatedInput, ReplyStatus.Failed)]
+    public void A_command_that_reads_past_the_end_of_its_input_halts_the_machine_only_at_earlier_levels(int level, ReplyStatus? status)
+    {
+        _replica.Raise(new EffectiveVersion(1, level));
+
+        Assert.Equal(status, _replica.CallOnce(Tally.Throw("end-of-stream"))?.Status);
+    }
+
     [Fact]
     public void A_repeated_command_returns_the_index_of_its_first_execution_even_after_a_snapshot()
     {
         _replica.CallKeyed("early"u8, Tally.Add("a", 1));
-        Raise(new EffectiveVersion(1, BehaviorLevels.PlacesKept));
+        _replica.Raise(new EffectiveVersion(1, BehaviorLevels.PlacesKept));
         ulong session = _replica.OpenSession();
         _replica.Call(session, 1, Tally.Add("a", 1));
         LogPosition called = _replica.Places[^1];
@@ -67,11 +77,11 @@ public sealed class BehaviorLevelTests
     [Fact]
     public void Levels_and_versions_increase_independently_and_never_decrease()
     {
-        Raise(new EffectiveVersion(1, 2));
+        _replica.Raise(new EffectiveVersion(1, 2));
         Assert.Equal(new EffectiveVersion(1, 2), _replica.Machine.InEffect);
-        Raise(new EffectiveVersion(2));
+        _replica.Raise(new EffectiveVersion(2));
         Assert.Equal(new EffectiveVersion(2, 2), _replica.Machine.InEffect);
-        Raise(new EffectiveVersion(1));
+        _replica.Raise(new EffectiveVersion(1));
         Assert.Equal(new EffectiveVersion(2, 2), _replica.Machine.InEffect);
         Assert.Equal(new EffectiveVersion(2, 2), _replica.Restored().Machine.InEffect);
         Assert.Equal(2, _replica.Machine.MachineVersion);
@@ -82,8 +92,8 @@ public sealed class BehaviorLevelTests
     {
         UInt128 before = _replica.Machine.ComputeStateHash();
         var other = new Replica();
-        other.Apply(EntryKind.Version, Payload(new EffectiveVersion(1)));
-        _replica.Apply(EntryKind.Version, Payload(new EffectiveVersion(1, 2)));
+        other.Apply(EntryKind.Version, Replica.PayloadOf(new EffectiveVersion(1)));
+        _replica.Apply(EntryKind.Version, Replica.PayloadOf(new EffectiveVersion(1, 2)));
 
         Assert.NotEqual(before, _replica.Machine.ComputeStateHash());
         Assert.NotEqual(other.Machine.ComputeStateHash(), _replica.Machine.ComputeStateHash());
@@ -95,7 +105,7 @@ public sealed class BehaviorLevelTests
         var old = new Replica(knownLevel: 1);
         old.CallOnce(Tally.Add("a", 1));
 
-        Assert.Null(old.Apply(EntryKind.Version, Payload(new EffectiveVersion(1, 2))));
+        Assert.Null(old.Apply(EntryKind.Version, Replica.PayloadOf(new EffectiveVersion(1, 2))));
         Assert.Equal(
             "Group 7, machine 'tally', stopped before entry 2: behaviour level 2 is in effect and this binary's release of ReplicatedState "
             + "knows level 1; install a binary with a later release and restart.",
@@ -106,7 +116,7 @@ public sealed class BehaviorLevelTests
     public void A_snapshot_of_an_unknown_level_halts_the_machine_at_the_snapshots_index()
     {
         _replica.CallOnce(Tally.Add("a", 1));
-        Raise(new EffectiveVersion(1, 2));
+        _replica.Raise(new EffectiveVersion(1, 2));
         var old = new Replica(knownLevel: 1);
 
         old.Machine.ReadSnapshot(new ReadOnlySequence<byte>(_replica.Snapshot()));
@@ -121,18 +131,9 @@ public sealed class BehaviorLevelTests
     public void A_level_is_ignored_where_the_machine_version_leaves_no_room_for_it()
     {
         var dated = new Replica(definition: StateMachineDefinition.Of<VersionedTally<Dated>>(), machineVersion: Dated.Number);
-        Assert.NotNull(dated.Apply(EntryKind.Version, Payload(new EffectiveVersion(1, 2))));
+        Assert.NotNull(dated.Apply(EntryKind.Version, Replica.PayloadOf(new EffectiveVersion(1, 2))));
         Assert.Equal(new EffectiveVersion(Dated.Number), dated.Machine.InEffect);
         Assert.NotEmpty(dated.Snapshot());
-    }
-
-    private void Raise(EffectiveVersion version) => Assert.NotNull(_replica.Apply(EntryKind.Version, Payload(version)));
-
-    private static byte[] Payload(EffectiveVersion version)
-    {
-        var payload = new byte[VersionPayload.Size(version.Encode())];
-        VersionPayload.Write(payload, version.Encode());
-        return payload;
     }
 
     /// <summary>The GUID that a command draws, without dashes.</summary>

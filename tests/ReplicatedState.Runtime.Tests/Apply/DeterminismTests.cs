@@ -49,14 +49,16 @@ public sealed class DeterminismTests
         (1, Gen.Int[0, 400].Select(elapsed => new Step(EntryKind.NoOp, [], elapsed, true))),
         (1, Gen.Const(new Step(EntryKind.Version, [2], 0, false))));
 
-    [Fact]
-    public void A_replica_restored_at_any_point_has_the_same_replies_and_hashes_as_one_that_never_stopped()
+    [Theory]
+    [InlineData(BehaviorLevels.Oldest)]
+    [InlineData(BehaviorLevels.Newest)]
+    public void A_replica_restored_at_any_point_has_the_same_replies_and_hashes_as_one_that_never_stopped(int level)
     {
         var reached = new ConcurrentDictionary<ReplyStatus, bool>();
         Gen.Select(Steps.Array[1, 150], Gen.Int[1, 20]).Sample((steps, restoreEvery) =>
         {
-            var lived = new Replica(Tight);
-            var restored = new Replica(Tight);
+            var lived = new Replica(Tight, level: level);
+            var restored = new Replica(Tight, level: level);
             foreach (Step step in steps.Prepend(Open).Prepend(Open).Prepend(Open))
             {
                 lived.NowMs += step.ElapsedMs;

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Timers;
 
@@ -29,6 +30,47 @@ public sealed class TimerTests
         _replica.NowMs += 10_000;
         _replica.Apply(kind);
         Assert.Equal((1, 0), (_replica.Total("a"), _replica.Machine.TimerCount));
+    }
+
+    [Theory]
+    [InlineData(BehaviorLevels.CheckedTimers - 1, ReplyStatus.Ok)]
+    [InlineData(BehaviorLevels.CheckedTimers, ReplyStatus.Failed)]
+    public void A_command_that_cannot_be_decoded_is_scheduled_and_halts_the_machine_only_at_earlier_levels(int level, ReplyStatus status)
+    {
+        _replica.Raise(new EffectiveVersion(1, level));
+
+        Assert.Equal(status, _replica.CallOnce(Tally.Schedule(500, [.. Tally.Add("a", 1), 0xC0]))!.Status);
+
+        _replica.NowMs += 500;
+        _replica.Apply(EntryKind.Tick);
+        Assert.Equal(status == ReplyStatus.Ok, _replica.Machine.HaltReason is not null);
+    }
+
+    [Fact]
+    public void The_ids_of_a_command_that_throws_are_not_used_again_also_after_a_snapshot()
+    {
+        _replica.Raise(new EffectiveVersion(1, BehaviorLevels.CheckedTimers));
+
+        _replica.CallOnce(Tally.Schedule(500, Tally.Add("dropped", 1), times: 3, thenThrows: true));
+
+        Assert.Equal(4, _replica.Restored().CallOnce(Tally.Schedule(500, Tally.Add("a", 1)))!.Number);
+        Assert.Equal(4, Schedule(500, Tally.Add("a", 1)));
+        Assert.Equal(1, _replica.Machine.TimerCount);
+    }
+
+    [Fact]
+    public void A_cancelled_timer_leaves_its_bytes_to_one_of_the_same_command()
+    {
+        var timers = new TimerQueue();
+        byte[] large = new byte[TimerQueue.BytesMax * 2 / 3];
+        TimerId first = timers.Set(1, "", large, BehaviorLevels.CheckedTimers);
+        timers.Commit();
+
+        timers.Cancel(first);
+
+        Assert.Throws<CommandRejectedException>(() => timers.Set(2, "", large, BehaviorLevels.CheckedTimers - 1));
+        timers.Set(2, "", large, BehaviorLevels.CheckedTimers);
+        Assert.Throws<CommandRejectedException>(() => timers.Set(3, "", large, BehaviorLevels.CheckedTimers));
     }
 
     [Fact]

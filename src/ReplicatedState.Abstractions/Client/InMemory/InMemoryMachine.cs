@@ -40,7 +40,7 @@ public sealed class InMemoryMachine
         ArgumentNullException.ThrowIfNull(definition);
         _definition = definition;
         Machine = definition.Create();
-        _effects = new CommandEffects(definition.Manifest.Name, Machine);
+        _effects = new CommandEffects(definition, Machine);
         _context = new CommandContext { Effects = _effects };
         _nowMs = (now ?? DefaultNow).ToUnixTimeMilliseconds();
         Channel = new InMemoryChannel(this);
@@ -105,7 +105,7 @@ public sealed class InMemoryMachine
     {
         lock (_gate)
         {
-            _definition.ValidateCommand(new ReadOnlySequence<byte>(command));
+            Run(() => _definition.ValidateCommand(new ReadOnlySequence<byte>(command), BehaviorLevels.Newest));
             if (key is null)
                 return ReplyBuffer.Copy(Call(command));
             if (!_keyed.TryGetValue(key, out InMemoryReply? reply))
@@ -243,7 +243,7 @@ public sealed class InMemoryMachine
         }
         finally
         {
-            _effects.Rollback(); // does nothing after a commit
+            _effects.RollbackCommand(BehaviorLevels.Newest); // does nothing after a commit
         }
     }
 

@@ -21,10 +21,7 @@ internal sealed partial class CallHistory
     private long _keptBytes;
     private long _nowMs;
 
-    /// <summary>
-    /// No deadline is before this log time. The first entry of each term raises it, so that nothing expires because of a time without a
-    /// leader.
-    /// </summary>
+    /// <summary>No deadline is before this log time. A new term raises it, below <see cref="BehaviorLevels.PausedExpiry"/>.</summary>
     private long _deadlineFloorMs;
 
     public CallHistory(SessionLimits limits, UInt128 groupSecret)
@@ -57,12 +54,29 @@ internal sealed partial class CallHistory
         }
     }
 
+    /// <summary>
+    /// Called before <see cref="Advance"/> for the first entry of a term. Nothing may expire because of the time since the last entry:
+    /// clients may have had no leader to retry with.
+    /// </summary>
+    public void BeginTerm(long logTimeMs, int behaviorLevel)
+    {
+        if (behaviorLevel < BehaviorLevels.PausedExpiry)
+        {
+            _deadlineFloorMs = logTimeMs + Limits.TtlMs;
+            return;
+        }
+
+        long pauseMs = logTimeMs - _nowMs;
+        _sessions.Postpone(pauseMs);
+        _keys.Postpone(pauseMs);
+        if (_deadlineFloorMs > _nowMs)
+            _deadlineFloorMs += pauseMs;
+    }
+
     /// <summary>Advances to an entry's log time, and forgets what has not been used for its time to live.</summary>
-    public void Advance(long logTimeMs, bool firstOfTerm)
+    public void Advance(long logTimeMs)
     {
         _nowMs = logTimeMs;
-        if (firstOfTerm)
-            _deadlineFloorMs = logTimeMs + Limits.TtlMs;
         if (logTimeMs < _deadlineFloorMs)
             return;
         while (_sessions.Oldest is { } session && IsExpired(session.LastUsedMs))

@@ -70,6 +70,16 @@ internal sealed class IdempotencyTable(ReplyStore replies, long hashSeed)
         return bytes;
     }
 
+    /// <summary>Moves the first use of every key to a later time.</summary>
+    public void Postpone(long byMs)
+    {
+        for (int i = 0; i < Count; i++)
+        {
+            ref KeyedReply keyed = ref _ring[(_head + i) & (_ring.Length - 1)].Value;
+            keyed = keyed with { FirstUsedMs = keyed.FirstUsedMs + byMs };
+        }
+    }
+
     /// <summary>All keys, oldest first.</summary>
     public IEnumerable<KeyedReply> All()
     {

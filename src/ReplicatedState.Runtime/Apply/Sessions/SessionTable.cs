@@ -44,6 +44,13 @@ internal sealed class SessionTable(ReplyStore replies)
         Append(session);
     }
 
+    /// <summary>Moves the last use of every session to a later time.</summary>
+    public void Postpone(long byMs)
+    {
+        for (Session? session = _oldest; session is not null; session = session.Newer)
+            session.LastUsedMs += byMs;
+    }
+
     /// <summary>Removes a session with everything that was kept for it; returns how many bytes that were.</summary>
     public long Remove(Session session)
     {

@@ -3,6 +3,7 @@ using System.Globalization;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Tests.Apply.Harness;
 
@@ -16,10 +17,11 @@ internal sealed class Replica : IApplyObserver
         SessionLimits? limits = null,
         StateMachineDefinition? definition = null,
         int machineVersion = 1,
-        int knownLevel = BehaviorLevels.Newest)
+        int knownLevel = BehaviorLevels.Newest,
+        int level = BehaviorLevels.Oldest)
     {
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
-        Genesis = new GroupGenesis(Secret, machineVersion, limits ?? SessionLimits.Default);
+        Genesis = new GroupGenesis(Secret, machineVersion, limits ?? SessionLimits.Default) { BehaviorLevel = level };
         Machine =
             new GroupMachine(new GroupId(7), definition ?? StateMachineDefinition.Of<Tally>(), Genesis, this) { KnownLevel = knownLevel };
     }
@@ -58,6 +60,16 @@ internal sealed class Replica : IApplyObserver
 
     /// <summary>Applies an entry of another replica's log.</summary>
     public Answer? Apply(in Entry entry) => Machine.Apply(entry) ? Answers[^1] : null;
+
+    /// <summary>Puts a machine version and a behaviour level into effect.</summary>
+    public void Raise(EffectiveVersion version) => Assert.NotNull(Apply(EntryKind.Version, PayloadOf(version)));
+
+    public static byte[] PayloadOf(EffectiveVersion version)
+    {
+        var payload = new byte[VersionPayload.Size(version.Encode())];
+        VersionPayload.Write(payload, version.Encode());
+        return payload;
+    }
 
     public ulong OpenSession()
     {

@@ -278,6 +278,7 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
         "type-load" => new TypeInitializationException("Some.Type", new InvalidOperationException("static constructor")),
         "generic" => new GenericException<int>(),
         "invalid-command" => new InvalidCommandException("thrown by the machine itself"),
+        "end-of-stream" => new InvalidDataException("cut short", new EndOfStreamException()),
         "message-throws" => new SilentException(),
         _ => new InvalidOperationException("the " + kind + " was wrong"),
     };
