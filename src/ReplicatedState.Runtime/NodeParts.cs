@@ -138,7 +138,7 @@ internal sealed class NodeParts
         Supervisor = new Supervisor(
             Node, queue, lostEntries, formation, _upkeep, new MemberWatch(Node, View, Groups, Peers, handshake, Addresses),
             reconciler,
-            new ClusterReconciler(Node, View, Machines, Groups, handshake, reconciler, versions, trials, services.Entropy),
+            new ClusterReconciler(Node, View, Machines, Groups, Peers, handshake, reconciler, versions, trials, services.Entropy),
             _administrator,
             Cursors,
             new StarvationWatch(Node, services.IsThreadPoolWaiting),

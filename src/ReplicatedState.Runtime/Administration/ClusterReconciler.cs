@@ -23,6 +23,7 @@ internal sealed class ClusterReconciler(
     ClusterView view,
     MachineCatalog machines,
     GroupDirectory replicas,
+    PeerRegistry peers,
     Handshake handshake,
     GroupReconciler groups,
     VersionOrders versions,
@@ -47,8 +48,9 @@ internal sealed class ClusterReconciler(
         int greetings = handshake.Heard.Changes;
         if (!ReferenceEquals(cluster, _complete.Cluster) || greetings != _complete.Greetings)
         {
-            proposed = CreateMissingGroups(system, cluster) | UpdateMembers(system, cluster);
-            _complete = proposed ? default : (cluster, greetings);
+            bool mayCreate = ReachesMajority(cluster);
+            proposed = (mayCreate && CreateMissingGroups(system, cluster)) | UpdateMembers(system, cluster);
+            _complete = proposed || !mayCreate ? default : (cluster, greetings);
         }
 
         proposed |= ForgetMembers(system, cluster);
@@ -56,6 +58,13 @@ internal sealed class ClusterReconciler(
         if (proposed)
             _nextMs = nowMs + RepeatAfterMs;
     }
+
+    /// <summary>
+    /// A new group's voters include a node that is still being added. If the group needs that node for a quorum and it is lost, the group
+    /// gets no leader, and so can't remove it.
+    /// </summary>
+    private bool ReachesMajority(SystemState cluster) => Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter))
+        .HasQuorum(voter => voter == node.Identity.RaftId || peers.Find(voter) is { IsConnected: true });
 
     private bool CreateMissingGroups(GroupReplica system, SystemState cluster)
     {

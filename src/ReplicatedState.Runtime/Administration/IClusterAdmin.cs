@@ -35,7 +35,9 @@ public interface IClusterAdmin
 
     /// <summary>Removes a member. A leader that is removed transfers leadership first.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="force">Whether to remove it even if fewer than a majority of the remaining voters is reachable now.</param>
+    /// <param name="force">
+    /// Whether to begin even if fewer than a majority of the remaining voters is reachable. The removal ends when that majority is back.
+    /// </param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask RemoveMemberAsync(string name, bool force = false, CancellationToken cancellationToken = default);
 

@@ -56,7 +56,7 @@ internal sealed class MembershipOrders(
             // A repeated request waits for the same end, as long as the groups are still adding the member.
             if (open.IsBegun || !IsReached(cluster))
             {
-                open.IsBegun = true;
+                (open.Joining, open.IsBegun) = (member.Id, true);
                 return DoneWhenReached(cluster, $"'{name}' is a member.");
             }
 
@@ -64,6 +64,8 @@ internal sealed class MembershipOrders(
                 AdministrationRefusal.MemberExists, $"The cluster has a member '{name}' with the id {member.Id}.");
         }
 
+        if (!open.Joining.IsNone)
+            return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, $"The addition was called off: '{name}' has been removed.");
         if (MustWait(open, system, cluster, nowMs))
             return null;
         if (NewcomerNamed(cluster, name) is not { } greeting)
@@ -104,7 +106,7 @@ internal sealed class MembershipOrders(
         if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs))
             return null;
         _ = cluster.Remove(member.Id, index: 0);
-        if (!open.Order.Force && !open.IsProposed && WhyAtRisk(cluster, member) is { } risk)
+        if (!open.Order.Force && !open.IsProposed && WhyAtRisk(system.Status, cluster, member) is { } risk)
             // An order that was begun can't be refused any more.
             return open.IsBegun ? null : AdministrationOutcome.Refuse(AdministrationRefusal.QuorumAtRisk, risk);
         if (member.Id == node.Identity.RaftId)
@@ -235,7 +237,7 @@ internal sealed class MembershipOrders(
     /// </summary>
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
 
-    private string? WhyAtRisk(SystemState cluster, Member leaving)
+    private string? WhyAtRisk(GroupStatus system, SystemState cluster, Member leaving)
     {
         if (leaving.Standing != MemberStanding.Voter)
             return null;
@@ -246,13 +248,13 @@ internal sealed class MembershipOrders(
             if (member.Standing != MemberStanding.Voter || member.Id == leaving.Id)
                 continue;
             voters++;
-            if (member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true })
+            if (Answers(member) && !system.Peers.Any(peer => peer.Id == member.Id && peer.Refusal is not (null or Succession.Drained)))
                 reachable++;
         }
 
         return reachable > voters / 2
             ? null
-            : $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached now, "
+            : $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached and take entries now, "
                 + "so no change could be committed.";
     }
 

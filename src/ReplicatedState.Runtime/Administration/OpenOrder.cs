@@ -49,6 +49,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>TakeSnapshot: the trouble that was known before the order.</summary>
     public Node.SnapshotTrouble? TroubleBefore { get; set; }
 
+    /// <summary>AddMember: the id that the records have shown for the name.</summary>
+    public RaftId Joining { get; set; }
+
     /// <summary>ReplaceMember: the id that was proposed here.</summary>
     public RaftId Readmitted { get; set; }
 

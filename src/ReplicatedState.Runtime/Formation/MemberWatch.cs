@@ -41,9 +41,8 @@ internal sealed class MemberWatch(
 
         _seen = cluster;
         WarnOfStrangers(cluster);
-        bool hasLeft = HasLeft(cluster);
-        _isRemoved = hasLeft || PeersSayRemoved();
-        string? apart = hasLeft
+        _isRemoved = HasLeft(cluster) || PeersSayRemoved();
+        string? apart = _isRemoved
             ? $"Node '{node.Options.Name}' was removed from the cluster. Stop it; or empty its data directory and add it as a new member."
             : WhyApart();
         if (apart is not null && apart != _apart)
@@ -97,18 +96,19 @@ internal sealed class MemberWatch(
             && (_wasMember || cluster.Members.GetValueOrDefault(own)?.Standing == MemberStanding.Leaving || cluster.Removed.Contains(own));
     }
 
-    /// <summary>A node that was away during its removal, or has restarted since, learns of it only from refusals.</summary>
+    /// <summary>
+    /// A node that was away during its removal, or has restarted since, learns of it only from refusals. One is enough, because a removal
+    /// is final, and other removed nodes still accept this one.
+    /// </summary>
     private bool PeersSayRemoved()
     {
-        bool isSaid = false;
         foreach (Peer peer in peers.All)
         {
-            if (peer.IsConnected)
-                return false;
-            isSaid |= peer.SaysRemoved;
+            if (peer.SaysRemoved)
+                return true;
         }
 
-        return isSaid;
+        return false;
     }
 
     private string? WhyApart()

@@ -147,7 +147,7 @@ internal sealed class GroupParts
         Yielding = new Yielding(
             node, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
-        Membership = new MembershipChanges(node, group, Core, Succession, Comparison);
+        Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
         var idleness = new Idleness(node, Core, group.Id, Machine, Loans, Calls, Capture, Installation, Time, Reports, services.Peers);
         Quiescence = new Quiescence(node, group.Id, Core, services.Heartbeats, idleness, statistics, Reports, CatchingUp, CommitWatch);

@@ -18,6 +18,9 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     /// <summary>How every release begins its refusal of a removed node.</summary>
     public const string Removed = "Removed:";
 
+    /// <summary>How every release begins its refusal of a wiped node.</summary>
+    public const string Wiped = "WipedNode:";
+
     private volatile string[] _peerNames = [.. node.Options.Peers.Select(static peer => peer.Name).Order(StringComparer.Ordinal)];
 
     /// <summary>Nodes that came with the id of a connected member; true once <see cref="CopySearch"/> has found it alive.</summary>
@@ -162,7 +165,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             && other.Cluster is null)
         {
             Heard.RememberWiped(other);
-            return $"WipedNode: node '{other.Name}' is known with the RaftId {namesake.Id}, and comes with {other.Node}: "
+            return $"{Wiped} node '{other.Name}' is known with the RaftId {namesake.Id}, and comes with {other.Node}: "
                 + "its data directory was wiped or replaced. It may have acknowledged what it no longer has. "
                 + "If storage.path or node_id isn't the node's own, correct it. Otherwise, "
                 + $"readmit it through any other node: POST /consensus/cluster/nodes/{Uri.EscapeDataString(other.Name)}/readmit "

@@ -122,11 +122,7 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
                 _newcomers[other.Name] = other.Node;
             _movedTo.Remove(other.Node);
             _wiped.Remove(other.Name); // the refused node of that name is gone
-            foreach (NodePlace third in other.Others)
-            {
-                if (other.Cluster is not null && third.Node != node.Identity.RaftId)
-                    _hearsay[third.Node] = third;
-            }
+            NoteHearsay(other);
             if (!_claims.TryGetValue(other.Node, out claim) || claim.Address != other.PeerAddress)
             {
                 claim?.IsOver = true;
@@ -136,6 +132,14 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
 
         Interlocked.Increment(ref _changes);
         return claim;
+    }
+
+    /// <summary>Remembers only the addresses that a member reports of others.</summary>
+    public void RememberHearsay(Greeting other)
+    {
+        lock (_gate)
+            NoteHearsay(other);
+        Interlocked.Increment(ref _changes);
     }
 
     /// <summary>Records that a node has joined the cluster since its greeting, so that it is dialled even if the records lag.</summary>
@@ -164,5 +168,14 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     {
         lock (_gate)
             _wiped[other.Name] = (other, node.Clock.MonotonicMs);
+    }
+
+    private void NoteHearsay(Greeting other)
+    {
+        foreach (NodePlace third in other.Others)
+        {
+            if (other.Cluster is not null && third.Node != node.Identity.RaftId)
+                _hearsay[third.Node] = third;
+        }
     }
 }

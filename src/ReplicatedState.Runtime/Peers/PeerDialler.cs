@@ -32,7 +32,13 @@ internal sealed class PeerDialler(
         peer.Refusal = answer.Refusal is { } refusal ? $"Node '{answer.Name}' at {peer.Address} refuses this node: {refusal}" : null;
         peer.SaysRemoved = answer.Refusal?.StartsWith(Handshake.Removed, StringComparison.Ordinal) == true;
         if (peer.Refusal is { } refused)
+        {
+            // Only a leader that has heard this node can readmit it, and the configured peers may not include that leader.
+            if (answer.Refusal!.StartsWith(Handshake.Wiped, StringComparison.Ordinal) && handshake.Judge(answer, proof) is null)
+                handshake.Heard.RememberHearsay(answer);
             return Refuse(refused);
+        }
+
         if (handshake.Judge(answer, proof) is { } objection)
             return Refuse(objection);
         if (answer.Name != peer.Name)

@@ -205,6 +205,65 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    public void An_addition_that_was_called_off_ends_and_does_not_add_the_node_again()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        cluster.RunFor(1_000);
+        newcomer.Actors.Hold(static name => name == "storage");
+        TestNode.Order addition = cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 600_000);
+        cluster.RunFor(3_000);
+
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.RemoveMember, newcomer.Name));
+
+        cluster.RunUntil(() => addition.Outcome is not null);
+        Assert.Equal($"The addition was called off: '{newcomer.Name}' has been removed.", addition.Outcome!.Message);
+    }
+
+    [Fact]
+    public void A_new_machine_begins_once_a_lost_newcomer_is_removed()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        (TestNode founder, TestNode newcomer) = (cluster.Nodes[0], cluster.AddNewcomer());
+        newcomer.Start();
+        cluster.RunFor(1_000);
+        newcomer.Kill();
+        founder.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 1_000);
+        cluster.RunFor(3_000);
+        founder.Kill();
+        founder.Machines = TicketCalls.Machines<Tickets>("other");
+        founder.Start();
+        cluster.RunFor(3_000);
+
+        Done(cluster, founder.Administer(AdministrationAction.RemoveMember, newcomer.Name));
+
+        Assert.Equal(1, VotersOf(cluster, "other"));
+    }
+
+    [Fact]
+    public void A_wiped_node_at_a_new_address_is_readmitted_by_a_leader_that_is_not_among_its_peers()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        (TestNode wiped, TestNode newcomer) = (cluster.Nodes[1], cluster.AddNewcomer());
+        newcomer.Start();
+        Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        Done(cluster, newcomer.Administer(AdministrationAction.TransferLeadership, newcomer.Name, group: SystemMachine.MachineName));
+        wiped.Kill();
+        wiped.Wipe();
+        wiped.Options = wiped.Options with
+        {
+            PeerAddress = "elsewhere:1",
+            Peers = [.. wiped.Options.Peers.Select(peer => peer.Name == wiped.Name ? peer with { Address = "elsewhere:1" } : peer)],
+        };
+        wiped.Start();
+
+        Done(cluster, newcomer.Administer(AdministrationAction.ReplaceMember, wiped.Name));
+
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
     public void A_repeated_readmission_joins_the_one_that_is_under_way()
     {
         TestCluster cluster = TestCluster.Formed(3);

@@ -56,6 +56,51 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void Two_members_that_were_removed_while_away_refuse_queries_although_they_reach_each_other()
+    {
+        TestCluster cluster = TestCluster.Formed(5, raft: TestCluster.Raft with { SnapshotThreshold = 1 });
+        cluster.RunFor(5_000);
+        List<TestNode> away = [.. cluster.Nodes.Where(node => !node.Leads() && !node.Leads(SystemMachine.MachineName)).Take(2)];
+        away.ForEach(static node => node.Kill());
+        away.ForEach(node => Done(cluster, cluster.Leader.Administer(AdministrationAction.RemoveMember, node.Name)));
+        cluster.RunFor(5_000);
+
+        away.ForEach(static node => node.Start());
+        cluster.RunFor(5_000);
+
+        Assert.All(away, static node => Assert.Contains("was removed", node.Running!.Status.WaitReason, StringComparison.Ordinal));
+        Assert.All(away, static node => Assert.Equal(ReplyStatus.NoLeader, node.Query(Tally.TotalOf("a"), ReadConsistency.Local).Status));
+    }
+
+    [Fact]
+    public void A_voter_stays_while_the_others_have_no_quorum_without_it_for_lack_of_space()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        (TestNode full, TestNode healthy) = (followers[0], followers[1]);
+        long? free = full.Space.Free;
+        full.Space.Free = 1;
+        cluster.RunFor(5_000);
+
+        TestNode.Order refused = cluster.Leader.Administer(AdministrationAction.RemoveMember, healthy.Name);
+        cluster.RunUntil(() => refused.Outcome is not null);
+        Assert.Equal(AdministrationRefusal.QuorumAtRisk, refused.Outcome!.Reason);
+
+        TestNode.Order forced = cluster.Leader.Administer(AdministrationAction.RemoveMember, healthy.Name, force: true, timeoutMs: 60_000);
+        cluster.RunFor(3_000);
+        healthy.Kill();
+        cluster.RunFor(3_000);
+        healthy.Start();
+        cluster.RunFor(3_000);
+        Add(cluster, "a", 1);
+        Assert.Null(forced.Outcome);
+
+        full.Space.Free = free;
+        Done(cluster, forced);
+        Assert.Equal(2, VotersOf(cluster, TestCluster.Machine));
+    }
+
+    [Fact]
     public void Leadership_is_not_handed_to_a_member_that_does_not_answer()
     {
         TestCluster cluster = TestCluster.Formed(3);

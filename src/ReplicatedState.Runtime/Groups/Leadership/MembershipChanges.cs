@@ -6,7 +6,7 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>The leader changes the group's configuration to match the cluster's records.</summary>
 internal sealed class MembershipChanges(
-    NodeContext node, ClusterGroup group, RaftCore core, Succession succession, LeaderComparison comparison)
+    NodeContext node, ClusterGroup group, RaftCore core, Succession succession, LeaderComparison comparison, MemberReports reports)
 {
     /// <summary>For how many election timeouts a learner's hash is awaited. A learner whose machine is halted never sends one.</summary>
     private const int HashPatience = 5;
@@ -27,6 +27,8 @@ internal sealed class MembershipChanges(
         CoreStatus status = core.Status;
         if (MembershipPlan.Next(status.Configuration, step.Cluster, step.MayFinish, IsCaughtUp) is not { } change)
             return;
+        if (change.Revision > 0 && !CanCommit(step.Cluster))
+            return;
         // If the core refuses the change, the next call tries again.
         ulong index = core.ConfigurationAt(status.Last.Index).Index;
         ConfigResult result = core.ProposeConfig(change, index);
@@ -34,11 +36,18 @@ internal sealed class MembershipChanges(
             node.Log.ConfigurationProposed(group.Id, group.Name, core.Status.Configuration.ToString(), result.ConfigIndex);
     }
 
+    /// <summary>A configuration is in force at once. If its voters can't store entries, nothing commits, not even a way back.</summary>
+    private bool CanCommit(SystemState cluster) => Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter))
+        .HasQuorum(voter => voter == node.Identity.RaftId || (Replicates(voter) && TakesEntries(voter)));
+
+    private bool TakesEntries(RaftId member) => reports.RefusalOf(member, core.Clock.MonotonicMs) is null or Succession.Drained;
+
+    private bool Replicates(RaftId member) =>
+        core.HasCaughtUp(member) && core.ProgressOf(member) is { State: ProgressState.Replicate, RecentlyActive: true };
+
     /// <summary>A learner that doesn't answer at the moment would enlarge every quorum without helping to reach it.</summary>
     private bool IsCaughtUp(RaftId learner) =>
-        core.HasCaughtUp(learner)
-        && core.ProgressOf(learner) is { State: ProgressState.Replicate, RecentlyActive: true }
-        && (core.Status.Configuration.Voters.Length > 1 || HasSameState(learner));
+        Replicates(learner) && (core.Status.Configuration.Voters.Length > 1 || HasSameState(learner));
 
     /// <summary>
     /// A sole voter has no majority against a second one that computes another state from the log: both would go into quarantine. As long

@@ -49,6 +49,7 @@ internal static class MembershipPlan
     public static bool IsReached(Configuration current, SystemState cluster) =>
         !current.IsJoint && current.Revision >= cluster.MembershipIndex;
 
-    private static RaftId[] IdsOf(SystemState cluster, MemberStanding standing) =>
+    /// <summary>The recorded members of a standing, in the order of their ids.</summary>
+    public static RaftId[] IdsOf(SystemState cluster, MemberStanding standing) =>
         [.. cluster.Members.Values.Where(member => member.Standing == standing).Select(static member => member.Id).Order()];
 }
