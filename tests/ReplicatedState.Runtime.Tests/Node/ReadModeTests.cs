@@ -204,6 +204,25 @@ public sealed class ReadModeTests
         Assert.Equal(ReplyStatus.NotLeader, call.Status);
     }
 
+    [Fact]
+    public void A_follower_that_catches_up_slowly_sends_reads_to_the_leader_after_an_election_timeout()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { MaxAppendEntries = 1, DisablePipeline = true });
+        TestNode follower = Follower(cluster);
+        follower.Kill();
+        for (int i = 0; i < 200; i++)
+            Add(cluster, 1);
+        cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 10_000;
+        follower.Start();
+        cluster.RunUntil(() => follower.Group()?.Applied > 10);
+
+        TestCall call = follower.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => call.IsComplete);
+
+        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+        Assert.InRange(follower.Group()!.Applied, 15ul, 100ul);
+    }
+
     [Theory]
     [InlineData(ConsistencyLevel.Linearizable, ReplyStatus.NoLeader)]
     [InlineData(ConsistencyLevel.Lease, ReplyStatus.NoLeader)]
