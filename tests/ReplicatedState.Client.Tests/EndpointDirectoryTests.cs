@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+
 namespace ReplicatedState.Client.Tests;
 
 public sealed class EndpointDirectoryTests
@@ -24,6 +26,29 @@ public sealed class EndpointDirectoryTests
         nodes.First.OnMembers!("c:1,d:1,e:1");
 
         Assert.Equal(["e:1", "a:1", "c:1", "b:1"], directory.Besides(directory.Find("d:1")!).Select(static node => node.Address));
+    }
+
+    [Fact]
+    public async Task Calls_try_former_members_only_after_ten_seconds_without_a_result()
+    {
+        var nodes = new Nodes();
+        var time = new FakeTimeProvider();
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        var preferred = new PreferredEndpoint(directory, time);
+        nodes.First.OnMembers!("b:1,c:1");
+        nodes.First.OnMembers!("c:1,d:1");
+
+        Assert.Equal("c:1 d:1 a:1 c:1 d:1 a:1", Leave(6));
+        time.Advance(TimeSpan.FromSeconds(10));
+        Assert.Equal("b:1 c:1 d:1 a:1", Leave(4));
+        preferred.NoteResult();
+        Assert.Equal("c:1 d:1 a:1", Leave(3));
+
+        string Leave(int times) => string.Join(' ', Enumerable.Range(0, times).Select(_ =>
+        {
+            preferred.Leave(preferred.Current);
+            return preferred.Current.Address;
+        }));
     }
 
     private sealed class Nodes : IClientEndpointFactory

@@ -9,6 +9,8 @@ namespace ReplicatedState.AspNetCore.InProcess;
 /// <summary>The node of this process, as its own client sees it.</summary>
 internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 {
+    private const long BehindMsMax = 250;
+
     public ClusterIdentity Cluster => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
 
     public string Members => node.MemberAddresses;
@@ -16,6 +18,8 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
     public bool Leads(string? machine) => node.Leads(machine);
 
     public bool Serves(string? machine) => node.Serves(machine);
+
+    public bool KeepsUp(string? machine) => node.TakingQueries(machine)?.LastStatus is { IsLeaderSilent: false, BehindMs: < BehindMsMax };
 
     public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
     {

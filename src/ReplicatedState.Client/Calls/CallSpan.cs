@@ -5,23 +5,34 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>The span of one call with all its attempts, and the context that the attempts carry to the nodes.</summary>
 internal readonly struct CallSpan(Activity? activity, string? traceParent) : IDisposable
 {
-    /// <summary>Tells a node that the call was left out. Without a context, the node would draw again.</summary>
-    private const string NotSampled = "00-00000000000000000000000000000001-0000000000000001-00";
-
     /// <summary>The context in the W3C format; null if this process traces nothing.</summary>
     public string? TraceParent => traceParent;
 
+    /// <summary>Decides whether a call is traced. Asking again may give another answer.</summary>
+    public static bool IsSampled(ReplicatedStateClientOptions options)
+    {
+        if (!Tracing.Source.HasListeners() || options.TraceSampleRate() is not { } rate)
+            return false;
+        return Activity.Current is not { } current ? Tracing.IsSampled(rate)
+            : IsDecidedElsewhere(current) ? current.Recorded
+            : Tracing.IsSampled(current.TraceId, rate);
+    }
+
     /// <summary>Starts the span, if the call is traced.</summary>
-    public static CallSpan Start(ReplicatedStateClientOptions options, string kind, string? machine)
+    public static CallSpan Start(ReplicatedStateClientOptions options, string kind, string? machine) =>
+        Start(options, kind, machine, IsSampled(options));
+
+    /// <summary>Starts the span of a call for which <see cref="IsSampled"/> was asked.</summary>
+    public static CallSpan Start(ReplicatedStateClientOptions options, string kind, string? machine, bool isSampled)
     {
         Activity? current = Activity.Current;
-        if (!Tracing.Source.HasListeners() || options.TraceSampleRate() is not { } rate)
+        if (!Tracing.Source.HasListeners() || options.TraceSampleRate() is null)
             return new CallSpan(null, current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? current.Id : null);
-        if (!IsDecidedElsewhere(current) && !Tracing.IsSampled(current?.TraceId ?? ActivityTraceId.CreateRandom(), rate))
-            return new CallSpan(null, NotSampled);
+        if (!isSampled)
+            return new CallSpan(null, Tracing.NotSampled);
         Activity? call = Tracing.Source.StartActivity("call", ActivityKind.Client);
         call?.SetTag(Tracing.KindTag, kind).SetTag(Tracing.GroupTag, machine);
-        return new CallSpan(call, call is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? call.Id : NotSampled);
+        return new CallSpan(call, call is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? call.Id : Tracing.NotSampled);
     }
 
     /// <summary>Records why the call has no result. Messages can hold the application's data, so only the code is recorded.</summary>

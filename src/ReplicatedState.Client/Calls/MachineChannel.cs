@@ -61,6 +61,9 @@ internal sealed class MachineChannel(
 
     public ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
     {
+        // The shorter paths below have no spans.
+        if (CallSpan.IsSampled(environment.Options))
+            return SendQueryAsync(request, consistency, isSampled: true, cancellationToken);
         if (consistency.Level == ConsistencyLevel.Linearizable
             && SharedReadCall.TryBegin(environment, route, request, cancellationToken) is { } first)
             return SharedReadCall.AwaitAsync(first, environment, route, seen, request, cancellationToken);
@@ -70,7 +73,7 @@ internal sealed class MachineChannel(
             || environment.Options.OwnNode is not { } node
             || !environment.Admits(request, cancellationToken)
             || !node.TryQuery(route.Machine, request.Written, out EndpointReply reply))
-            return SendQueryAsync(request, consistency, cancellationToken);
+            return SendQueryAsync(request, consistency, isSampled: false, cancellationToken);
         request.Dispose();
         seen.Note(reply);
         return reply.Status == ReplyStatus.Ok ? new(reply.Body) : ValueTask.FromException<ReplyBuffer>(Refusal.ToException(reply));
@@ -88,9 +91,9 @@ internal sealed class MachineChannel(
 
     [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
     private async ValueTask<ReplyBuffer> SendQueryAsync(
-        RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken)
+        RequestBuffer request, ReadConsistency consistency, bool isSampled, CancellationToken cancellationToken)
     {
-        using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
+        using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine, isSampled);
         QueryCall? call = null;
         bool isReusable = false;
         try

@@ -12,10 +12,8 @@ internal sealed class MachineRoute
     {
         _environment = environment;
         Machine = machine;
-        Leader = new PreferredEndpoint(environment.Directory);
-        Reader = new PreferredEndpoint(environment.Directory);
-        Nearest = [new(environment.Directory), new(environment.Directory), new(environment.Directory)];
-        Watched = new PreferredEndpoint(environment.Directory);
+        (Leader, Reader, Watched) = (AnyNode(), AnyNode(), AnyNode());
+        Nearest = [AnyNode(), AnyNode(), AnyNode()];
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
@@ -24,6 +22,8 @@ internal sealed class MachineRoute
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
         SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
+
+        PreferredEndpoint AnyNode() => new(environment.Directory, environment.Options.TimeProvider);
     }
 
     /// <summary>The name of the machine instance; null if the cluster hosts only one.</summary>
@@ -79,6 +79,14 @@ internal sealed class MachineRoute
         ConsistencyLevel.Session => Nearest[1],
         _ => Nearest[2],
     };
+
+    /// <summary>
+    /// Whether a node's own client asks that node first, although another one is preferred. A follower answers many queries with one
+    /// question to the leader. But one that has just failed a query may hold up the next.
+    /// </summary>
+    public bool AsksOwnNode(ConsistencyLevel level) => _environment.Options.OwnNode is { } node && (level == ConsistencyLevel.Local
+        ? node.Serves(Machine)
+        : node.Leads(Machine) || (node.KeepsUp(Machine) && PreferredFor(level).IsCalm));
 
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)

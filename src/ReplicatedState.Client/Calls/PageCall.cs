@@ -13,7 +13,7 @@ internal sealed class PageCall(CallEnvironment environment, IClientEndpoint node
 
     protected override bool IsBoundToNode => true;
 
-    protected override PreferredEndpoint Preferred { get; } = new(environment.Directory, node);
+    protected override PreferredEndpoint Preferred { get; } = new(environment.Directory, environment.Options.TimeProvider, node);
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
         new ClientRequest

@@ -5,8 +5,7 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>One query call. A query changes nothing, so every attempt may be repeated on any node.</summary>
 /// <remarks>
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
-/// configured node. A node's own client asks that node first while it can answer alone: another node answers too, and would be asked for
-/// ever.
+/// configured node. A node's own client asks that node first while it can answer: another node answers too, and would be asked for ever.
 /// </remarks>
 internal sealed class QueryCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
 {
@@ -27,7 +26,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         get
         {
             (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
-            return preferred != own && !WasSent && OwnNodeAnswersAlone ? own : preferred;
+            return preferred != own && !WasSent && route.AsksOwnNode(_consistency.Level) ? own : preferred;
         }
     }
 
@@ -38,9 +37,6 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     protected override RetryWait LeaderWait => route.LeaderWait;
 
     protected override CancelledCalls Cancelled => route.CancelledQueries(_consistency.Level);
-
-    private bool OwnNodeAnswersAlone => Environment.Options.OwnNode is { } node
-        && (IsLocal ? node.Serves(route.Machine) : node.Leads(route.Machine));
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>

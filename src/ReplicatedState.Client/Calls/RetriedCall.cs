@@ -255,6 +255,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     {
         Seen?.Note(reply);
         Cancelled?.NoteResult();
+        Preferred.NoteResult();
         AnsweredBy = endpoint;
     }
 

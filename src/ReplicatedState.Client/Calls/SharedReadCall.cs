@@ -12,7 +12,7 @@ internal static class SharedReadCall
         ReplicatedStateClientOptions options = environment.Options;
         if (route.SharedReads is not { } reads
             || !environment.Admits(request, token)
-            || (route.Reader.Current != environment.Directory.First && !options.OwnNode!.Leads(route.Machine)))
+            || (route.Reader.Current != environment.Directory.First && !route.AsksOwnNode(ConsistencyLevel.Linearizable)))
             return null;
         return reads.TryBegin(request.Written, RetriedCall.Min(options.AttemptTimeout, options.CallTimeout), token);
     }
@@ -37,6 +37,7 @@ internal static class SharedReadCall
                     return await ContinueAsync(reply, environment, route, AsCall(), token).ConfigureAwait(false);
                 seen.Note(reply);
                 route.CancelledQueries(ConsistencyLevel.Linearizable).NoteResult();
+                route.Reader.NoteResult();
                 return reply.Body;
             }
         }
@@ -58,7 +59,7 @@ internal static class SharedReadCall
     private static async Task<ReplyBuffer> ContinueAsync(
         EndpointReply first, CallEnvironment environment, MachineRoute route, QueryCall call, CancellationToken token)
     {
-        using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
+        using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine, isSampled: false);
         call.TraceParent = span.TraceParent;
         call.WasSent = first.Delivery != Delivery.NotSent;
 

@@ -34,10 +34,11 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     public IClientEndpoint First => _endpoints[0];
 
     /// <summary>Returns the node after another one. The first follows after the last.</summary>
-    public IClientEndpoint After(IClientEndpoint endpoint)
+    public IClientEndpoint After(IClientEndpoint endpoint, bool skipsFormerMembers)
     {
         IClientEndpoint[] endpoints = _endpoints;
-        return endpoints[(Array.IndexOf(endpoints, endpoint) + 1) % endpoints.Length];
+        return (skipsFormerMembers ? Besides(endpoint).FirstOrDefault() : null)
+            ?? endpoints[(Array.IndexOf(endpoints, endpoint) + 1) % endpoints.Length];
     }
 
     /// <summary>Returns the other nodes, from the one after this on. Former members come last, because they may never answer.</summary>

@@ -5,13 +5,27 @@ namespace ReplicatedState.Client;
 /// node.
 /// </summary>
 /// <param name="directory">The known nodes.</param>
+/// <param name="time">The client's clock.</param>
 /// <param name="only">The only node that can answer, even if it fails; null if any node can.</param>
-internal sealed class PreferredEndpoint(EndpointDirectory directory, IClientEndpoint? only = null)
+internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvider time, IClientEndpoint? only = null)
 {
+    private const long None = long.MinValue;
+
+    /// <summary>Longer than a failover.</summary>
+    private static readonly TimeSpan Trouble = TimeSpan.FromSeconds(10);
+
     private volatile IClientEndpoint _current = only ?? directory.First;
+
+    /// <summary>When a node was first left since the last result.</summary>
+    private long _firstLeftAt = None;
+
+    private long _lastLeftAt = None;
 
     /// <summary>The node for the next call.</summary>
     public IClientEndpoint Current => _current;
+
+    /// <summary>Whether no node has failed or redirected a call for a while.</summary>
+    public bool IsCalm => Volatile.Read(ref _lastLeftAt) is var at && (at == None || time.GetElapsedTime(at) >= Trouble);
 
     /// <summary>Switches to the leader that a node named. Returns false if there is no other node to switch to.</summary>
     public bool TryFollow(string? address, IClientEndpoint asked)
@@ -19,6 +33,7 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, IClientEndp
         if (only is not null || address is null || directory.Find(address) is not { } leader || ReferenceEquals(leader, asked))
             return false;
         leader.Encourage();
+        Volatile.Write(ref _lastLeftAt, time.GetTimestamp());
         _current = leader;
         return true;
     }
@@ -30,10 +45,24 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, IClientEndp
             _current = answering;
     }
 
+    /// <summary>Notes that a call got its result. Called for every call, so it writes only what changes.</summary>
+    public void NoteResult()
+    {
+        if (Volatile.Read(ref _firstLeftAt) != None)
+            Volatile.Write(ref _firstLeftAt, None);
+    }
+
     /// <summary>Switches from a node that could not answer to the next one, unless another call already did.</summary>
     public void Leave(IClientEndpoint failed)
     {
-        if (only is null && ReferenceEquals(_current, failed))
-            Interlocked.CompareExchange(ref _current!, directory.After(failed), failed);
+        long now = time.GetTimestamp();
+        Volatile.Write(ref _lastLeftAt, now);
+        if (only is not null || !ReferenceEquals(_current, failed))
+            return;
+
+        // A former member may cost a whole connect timeout. But the list of members may be out of date, so they are tried in the end.
+        long firstLeftAt = Interlocked.CompareExchange(ref _firstLeftAt, now, None);
+        bool skipsFormerMembers = firstLeftAt == None || time.GetElapsedTime(firstLeftAt, now) < Trouble;
+        Interlocked.CompareExchange(ref _current!, directory.After(failed, skipsFormerMembers), failed);
     }
 }

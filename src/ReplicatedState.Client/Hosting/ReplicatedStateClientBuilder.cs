@@ -22,7 +22,8 @@ public sealed class ReplicatedStateClientBuilder
     /// <typeparam name="TMachine">The annotated class.</typeparam>
     /// <param name="instance">
     /// The name of the machine instance; null for the instance with the machine's own name. If you add several instances of one machine,
-    /// request each with its name as the service key. Without a key, the first one is injected.
+    /// request each with its name as the service key. Without a key, the first one is injected. If two clusters have an instance of
+    /// the same name, the last registration wins: create the other typed client from its <see cref="ReplicatedStateClient"/>.
     /// </param>
     public ReplicatedStateClientBuilder AddStateMachine<TMachine>(string? instance = null)
         where TMachine : class, IReplicatedStateMachine<TMachine>

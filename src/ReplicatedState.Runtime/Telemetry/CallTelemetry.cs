@@ -18,9 +18,11 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
     {
         if (node.Options.Telemetry.TraceSampleRate is not { } rate || !IsOperation(request.Kind) || !Tracing.Source.HasListeners())
             return;
+        if (request.TraceParent == Tracing.NotSampled)
+            return;
         bool isSampled = ActivityContext.TryParse(request.TraceParent, null, isRemote: true, out ActivityContext parent)
             ? parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
-            : Tracing.IsSampled(ActivityTraceId.CreateRandom(), rate);
+            : Tracing.IsSampled(rate);
         if (isSampled)
             request.Span = Start(request.Kind == RequestKind.Command ? "propose" : "query", ActivityKind.Server, parent, default);
     }

@@ -58,6 +58,21 @@ public sealed class SharedReadClusterTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_follower_answers_its_own_queries_also_after_its_client_has_written()
+    {
+        IGaugeClient gauge = _cluster.Get<IGaugeClient>(Followers[0]);
+        ReplicatedNode follower = _cluster.Get<ReplicatedNode>(Followers[0]);
+        await gauge.SetAsync(1);
+        Runtime.Groups.CallStatistics calls = follower.RunningParts.Groups.Find("gauge")!.Parts.Completions.Statistics;
+
+        await Eventually.HoldsAsync("a query at the follower", async () =>
+        {
+            long before = calls.Total;
+            return await gauge.LevelAsync(Gauge.Plain) == 1 && calls.Total > before;
+        }, static () => "");
+    }
+
+    [Fact]
     public async Task A_leader_without_a_majority_answers_no_query()
     {
         ReplicatedNode node = _cluster.Get<ReplicatedNode>(_leader);

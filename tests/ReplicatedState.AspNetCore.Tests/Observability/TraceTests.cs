@@ -76,6 +76,40 @@ public sealed class TraceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_local_query_that_is_not_sampled_allocates_nothing()
+    {
+        await using var node = new ObservedNode("n1") { Instance = Machine };
+        Trace(node, "0");
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        IStockClient stock = node.Stock;
+
+        await node.HoldsAsync("a query without allocations", async () =>
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            ValueTask<long> last = stock.LastAsync(ReadConsistency.Local);
+            bool isFree = last.IsCompletedSuccessfully && GC.GetAllocatedBytesForCurrentThread() == before;
+            return await last == 1 && isFree;
+        });
+    }
+
+    [Theory]
+    [InlineData("00", "1", 0)]
+    [InlineData("01", "0", 2)]
+    public async Task A_query_follows_the_decision_of_another_process_whatever_the_rate(string flags, string rate, int spans)
+    {
+        await using var node = new ObservedNode("n1") { Instance = Machine };
+        Trace(node, rate);
+        await node.StartAsync();
+        await node.ReadyAsync();
+        using Activity request = new Activity("request").SetParentId($"00-{new string('a', 32)}-{new string('b', 16)}-{flags}").Start();
+
+        await node.Stock.LastAsync();
+
+        Assert.Equal(spans, _spans.Count);
+    }
+
+    [Fact]
     public async Task A_failed_command_marks_its_spans_and_a_listener_that_throws_does_not_stop_the_node()
     {
         await using var node = new ObservedNode("n1") { Instance = Machine };

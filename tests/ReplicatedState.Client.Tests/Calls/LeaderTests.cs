@@ -67,17 +67,23 @@ public sealed class LeaderTests
         Assert.Equal("a:1", cluster.Log.Single(sent => sent.Payload == "q2").Address);
     }
 
-    [Fact]
-    public async Task Local_queries_of_a_nodes_own_client_return_to_that_node_when_it_serves_again()
+    [Theory]
+    [InlineData(ConsistencyLevel.Local, 0)]
+    [InlineData(ConsistencyLevel.Session, 10)]
+    [InlineData(ConsistencyLevel.Lease, 10)]
+    public async Task Queries_of_a_nodes_own_client_return_to_that_node_when_it_serves_again(ConsistencyLevel level, int afterSeconds)
     {
         var own = new ScriptedOwnNode();
         var cluster = new ScriptedCluster(sent => own.IsServing || sent.Address != "a:1" ? Reply.Ok() : Reply.NotSent());
         await using var client = new TestClient(cluster, options => options.OwnNode = own);
+        ReadConsistency consistency = new[] { ReadConsistency.Local, ReadConsistency.Session, ReadConsistency.Lease }
+            .Single(known => known.Level == level);
 
-        await client.QueryAsync("q", ReadConsistency.Local);
-        await client.QueryAsync("q", ReadConsistency.Local);
+        await client.QueryAsync("q", consistency);
+        await client.QueryAsync("q", consistency);
         own.IsServing = true;
-        await client.QueryAsync("q", ReadConsistency.Local);
+        client.Time.Advance(TimeSpan.FromSeconds(afterSeconds));
+        await client.QueryAsync("q", consistency);
 
         Assert.Equal(["a:1", "b:1", "b:1", "a:1"], cluster.Log.Select(sent => sent.Address));
     }

@@ -82,7 +82,7 @@ public sealed class SharedReadCallTests
     }
 
     [Fact]
-    public async Task Queries_follow_the_leader_that_a_command_has_found()
+    public async Task Queries_at_a_node_that_lags_follow_the_leader_that_a_command_has_found()
     {
         await using TestClient client = Connect();
         await client.CommandAsync("write");
@@ -90,6 +90,24 @@ public sealed class SharedReadCallTests
         await client.QueryAsync("q");
 
         Assert.Equal(["b:1"], Asked);
+    }
+
+    [Fact]
+    public async Task Queries_at_a_follower_stay_there_after_a_command_and_leave_it_for_ten_seconds_after_a_redirect()
+    {
+        await using TestClient client = Connect(static options => ((ScriptedOwnNode)options.OwnNode!).IsServing = true);
+        await client.CommandAsync("write");
+
+        Task<string> redirected = client.QueryAsync("q");
+        _reads.Settle(Reply.NotLeader("b:1"));
+        await redirected;
+        await client.QueryAsync("q");
+        client.Time.Advance(TimeSpan.FromSeconds(10));
+        Task<string> shared = client.QueryAsync("q");
+        _reads.Settle(Reply.Ok("shared"));
+
+        Assert.Equal("shared", await shared);
+        Assert.Equal(["b:1", "b:1"], Asked);
     }
 
     [Fact]

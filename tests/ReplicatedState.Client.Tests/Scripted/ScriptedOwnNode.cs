@@ -19,6 +19,8 @@ internal sealed class ScriptedOwnNode : IOwnNode
 
     public bool Serves(string? machine) => IsServing;
 
+    public bool KeepsUp(string? machine) => IsServing;
+
     public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
     {
         reply = default;

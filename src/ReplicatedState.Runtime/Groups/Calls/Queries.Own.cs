@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Groups;
 // Queries of this process that are answered without a NodeRequest: local ones, and linearizable ones behind a QueryBarrier. Any thread.
 internal sealed partial class Queries
 {
-    /// <summary>Answers a query. False if it has to be submitted: to be traced, to wait, or because the machine refuses it.</summary>
+    /// <summary>Answers a query. False if it has to be submitted: to wait, or because the machine refuses it.</summary>
     /// <param name="query">The encoded query.</param>
     /// <param name="wait">Null for a local query.</param>
     /// <param name="reply">The reply without its body.</param>
@@ -15,7 +15,7 @@ internal sealed partial class Queries
         reply = default;
         body = default;
         long beganUs = node.Clock.MonotonicUs;
-        if (!RunsOwn(beganUs) || wait?.DeadlineMs <= beganUs / 1000)
+        if (!_pace.Allows(beganUs) || wait?.DeadlineMs <= beganUs / 1000)
             return false;
 
         // The query's culture is an async-local, and no async method lies between here and the caller.
@@ -44,7 +44,7 @@ internal sealed partial class Queries
     public bool TryAdmitBehindBarrier(out long arrivedUs)
     {
         arrivedUs = node.Clock.MonotonicUs;
-        return machine.IsQuick && !machine.IsLent && RunsOwn(arrivedUs) && completions.TryAdmitOwn();
+        return machine.IsQuick && !machine.IsLent && _pace.Allows(arrivedUs) && completions.TryAdmitOwn();
     }
 
     /// <summary>Counts a query that ends unanswered behind its barrier.</summary>
@@ -52,7 +52,4 @@ internal sealed partial class Queries
 
     /// <summary>Frees the place that <see cref="TryAdmitBehindBarrier"/> took.</summary>
     public void Release() => completions.ReleaseOwn();
-
-    private bool RunsOwn(long nowUs) =>
-        _pace.Allows(nowUs) && !(Tracing.Source.HasListeners() && node.Options.Telemetry.TraceSampleRate is not null);
 }
