@@ -41,10 +41,17 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         request.Complete(new NodeReply { Status = status, Message = message });
     }
 
-    /// <summary>Counts and refuses a call. An unknown machine's name is no label, or callers could add series at will.</summary>
+    /// <summary>Counts a call that wasn't admitted. An unknown machine's name is no label, or callers could add series at will.</summary>
+    public void CountRefused(NodeRequest request, ReplyStatus status)
+    {
+        GroupReplica? replica = parts.Groups.Find(request.Machine);
+        parts.Metrics.CountError(replica?.Description.Name ?? "", status);
+        replica?.Parts.Completions.Statistics.CountRefused(request.Kind, status);
+    }
+
     private void Reject(NodeRequest request, ReplyStatus status, string message)
     {
-        parts.Metrics.CountError(parts.Groups.Find(request.Machine)?.Description.Name ?? "", status);
+        CountRefused(request, status);
         Refuse(request, status, message);
     }
 
@@ -100,7 +107,10 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             return true;
         try
         {
-            request.Since = definition.ValidateCommand(new ReadOnlySequence<byte>(request.Payload.Memory));
+            // Constructors and setters of arguments must judge them as they will on every replica.
+            using InvariantCultureScope culture = InvariantCultureScope.Enter();
+            var command = new ReadOnlySequence<byte>(request.Payload.Memory);
+            request.Since = definition.ValidateCommand(command, replica.LastStatus.BehaviorLevel);
             return true;
         }
         catch (ConsensusException) when (replica.LastStatus.HaltReason is { } reason)
@@ -142,6 +152,6 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             return parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.";
         string leader = parts.Groups.Find(GroupId.System)?.Status.LeaderName ?? "none yet";
         return $"The cluster doesn't run the machine yet. The leader of the group '{SystemMachine.MachineName}' ({leader}) "
-            + "begins it when its binary has the machine.";
+            + "begins it when its binary has the machine, and it reaches a majority of the recorded voters.";
     }
 }

@@ -110,6 +110,9 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     /// <inheritdoc/>
     NodeIdentity? IRequestSink.Identity => _parts?.Node.Identity;
 
+    /// <inheritdoc/>
+    void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => Volatile.Read(ref _calls)?.CountRefused(request, status);
+
     /// <summary>
     /// Locks and reads the data directory, formats an empty one, and starts to take part in the cluster. Returns without waiting for a
     /// leader.

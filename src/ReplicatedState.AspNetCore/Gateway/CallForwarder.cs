@@ -1,5 +1,6 @@
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 
@@ -7,9 +8,10 @@ namespace ReplicatedState.AspNetCore.Gateway;
 
 /// <summary>Passes one attempt of a client's call to the leader, and its reply back. Any thread.</summary>
 /// <remarks>The call keeps the client's session and sequence number, and only the client retries. So a command is executed once.</remarks>
+/// <param name="node">Counts the calls that the leader didn't get, or didn't answer.</param>
 /// <param name="nodes">Has the connections to the other nodes.</param>
 /// <param name="clock">The clock of the calls' deadlines.</param>
-internal sealed class CallForwarder(InProcessClient nodes, IClock clock)
+internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, IClock clock)
 {
     /// <summary>Several times the results that a node keeps. Only abandoned results accumulate, and the oldest are forgotten.</summary>
     private const int CursorsMax = 4096;
@@ -39,7 +41,10 @@ internal sealed class CallForwarder(InProcessClient nodes, IClock clock)
         EndpointReply reply = await sent.ConfigureAwait(false);
         if (reply.Delivery == Delivery.Answered && (call.InPages || call.Kind == RequestKind.Page))
             TrackCursor(call, reply, address);
-        call.Complete(ReplyOf(reply, call.Kind));
+        NodeReply answer = ReplyOf(reply, call.Kind);
+        if (reply.Delivery != Delivery.Answered || reply.Status != answer.Status)
+            ((IRequestSink)node).CountRefused(call, answer.Status);
+        call.Complete(answer);
         reply.Body.Dispose();
     }
 

@@ -13,11 +13,21 @@ namespace ReplicatedState.AspNetCore.Gateway;
 /// </remarks>
 internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration configuration, CallForwarder forwarder) : IClientGateway
 {
+    /// <summary>Each unary call names its address, nearly always the same one, and comparing addresses allocates.</summary>
+    private volatile Tuple<string?, IRequestSink>? _lastDialled;
+
     public string MemberAddresses => node.ClientAddresses?.All ?? "";
 
     NodeIdentity? IRequestSink.Identity => ((IRequestSink)node).Identity;
 
-    public IRequestSink SinkFor(string? dialled) => IsSame(dialled, configuration.Addresses.AdvertisedPeer) ? node : this;
+    void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => ((IRequestSink)node).CountRefused(request, status);
+
+    public IRequestSink SinkFor(string? dialled)
+    {
+        if (_lastDialled is not { } last || last.Item1 != dialled)
+            _lastDialled = last = new(dialled, IsSame(dialled, configuration.Addresses.AdvertisedPeer) ? node : this);
+        return last.Item2;
+    }
 
     public void Submit(NodeRequest request)
     {

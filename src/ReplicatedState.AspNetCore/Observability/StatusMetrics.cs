@@ -53,9 +53,9 @@ internal sealed class StatusMetrics(
 
     private void PublishConsensus()
     {
-        Gauge("is_leader", null, "1 if this node leads", PerGroup(g => Flag(g.Role == RaftRole.Leader)));
+        Gauge("is_leader", null, "1 if this node leads", WhileActive(g => g.Role == RaftRole.Leader));
         Gauge("has_quorum", null, "1 if this node hears a leader, or leads and hears from a majority",
-            PerGroup(g => Flag(GroupSelection.HasQuorum(g))));
+            WhileActive(GroupSelection.HasQuorum));
         Gauge("quiescent", null, "1 if the group has no work, and shares the node's heartbeats", PerGroup(g => Flag(g.IsQuiescent)));
         Gauge("term", null, "The current term", PerGroup(g => g.Term));
         Counter("leader.elections", "{election}", "Terms in which this node learnt of a leader", PerGroup(g => g.Activity.Elections));
@@ -95,7 +95,7 @@ internal sealed class StatusMetrics(
     private void PublishStorage()
     {
         Gauge("log.entries", "{entry}", "Entries in the log", PerGroup(g => g.LastIndex + 1 - g.FirstIndex));
-        Gauge("log.size", "By", "Size of the log's files, for all groups", OfNode(_ => disk.Sizes.LogBytes));
+        Gauge("log.size", "By", "Size of the log's files, for all groups", OfNode(_ => disk.Sizes?.LogBytes));
         Gauge("storage.writes.pending", "{write}", "Writes to the log that wait for the next sync", OfNode(n => n.PendingWrites));
         Gauge("storage.wait", "s", "Time for which the present write to the log has waited for the disk",
             OfNode(n => n.DiskWaitMs / 1000.0));
@@ -108,7 +108,7 @@ internal sealed class StatusMetrics(
             PerGroup(g => g.SnapshotsInstalled));
         Gauge("snapshot.last_index", null, "The index of the newest snapshot", PerGroup(g => g.SnapshotIndex));
         Gauge("snapshot.size", "By", "Size of the newest snapshot's file",
-            PerGroup(g => disk.Sizes.Newest.TryGetValue(g.Group.Value, out FileInfo? file) ? DataSizes.LengthOf(file) : 0));
+            PerGroup(g => disk.SnapshotBytes(g.Group)));
         Gauge("snapshot.failing", null, "1 if a snapshot couldn't be read back or didn't fit, so that the log grows",
             PerGroup(g => Flag(g.SnapshotTrouble is not null)));
         Gauge("backup.age", "s", "Time since the newest backup in this node's target began", OfNode(_ => backups.AgeMs / 1000.0));
@@ -133,8 +133,11 @@ internal sealed class StatusMetrics(
 
     private static Source OfNode(Func<NodeStatus, double?> value) => status => [new Reading(value(status))];
 
-    private static Source PerGroup(Func<GroupStatus, double> value) =>
+    private static Source PerGroup(Func<GroupStatus, double?> value) =>
         status => status.Groups.Select(group => new Reading(value(group), ("group", group.Name)));
+
+    private static Source WhileActive(Func<GroupStatus, bool> holds) =>
+        status => PerGroup(group => Flag(GroupSelection.IsActive(status, group) && holds(group)))(status);
 
     private Source PerMember(Func<MemberStatus, double> value) => Detailed(status =>
         status.Members.Where(static member => !member.IsSelf).Select(member => new Reading(value(member), ("peer", member.Name))));

@@ -25,6 +25,10 @@ internal static class GroupSelection
         return group.Configuration.HasQuorum(voter => group.Peers.All(peer => peer.Id != voter || peer.RecentlyActive));
     }
 
+    /// <summary>False if the group's shard hangs or has ended. Its last status may then show a role that it has lost.</summary>
+    public static bool IsActive(NodeStatus status, GroupStatus group) =>
+        status.State is NodeState.Running or NodeState.Stopping && !status.StalledGroups.Contains(group.Group);
+
     /// <summary>The name of an enum's value in lower case.</summary>
     public static string Lower<TEnum>(TEnum value)
         where TEnum : struct, Enum => value.ToString().ToLowerInvariant();

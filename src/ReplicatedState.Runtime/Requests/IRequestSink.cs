@@ -15,4 +15,9 @@ public interface IRequestSink
 
     /// <summary>The node's identity, by which clients recognize their cluster; null if it has none. Any thread.</summary>
     internal Storage.NodeIdentity? Identity => null;
+
+    /// <summary>Counts a call that an adapter has refused, or has failed to pass on, in the node's metrics. Any thread.</summary>
+    internal void CountRefused(NodeRequest request, ReplyStatus status)
+    {
+    }
 }

@@ -26,13 +26,13 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
                     call.Refuse(ReplyStatus.Ok, "");
                     break;
                 case Admission.Submit when call.Kind == RequestKind.Command && replies.RefusesCommands:
-                    call.Refuse(ReplyStatus.Overloaded, ReplyStream.SlowClient);
+                    call.Refuse(node, ReplyStatus.Overloaded, ReplyStream.SlowClient);
                     break;
                 case Admission.Submit:
                     call.Submit(node, caller, clock);
                     break;
                 case Admission.Refuse:
-                    call.Refuse(ReplyStatus.Overloaded, replies.Refusal);
+                    call.Refuse(node, ReplyStatus.Overloaded, replies.Refusal);
                     break;
                 default:
                     call.Discard();

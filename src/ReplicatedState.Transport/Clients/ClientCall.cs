@@ -22,14 +22,21 @@ internal abstract class ClientCall : NodeRequest
         if (_resultSizeMax > 0)
             ReplySizeMax = (int)Math.Min((ulong)ReplySizeMax, _resultSizeMax);
         if (caller.RefusalOf(Kind) is { } refusal)
-            Refuse(ReplyStatus.AccessDenied, refusal);
+            Refuse(node, ReplyStatus.AccessDenied, refusal);
         else if (_mistake is not null)
-            Refuse(_mistakeStatus, _mistake);
+            Refuse(node, _mistakeStatus, _mistake);
         else
             node.Submit(this);
     }
 
-    /// <summary>Refuses a call that wasn't submitted.</summary>
+    /// <summary>Refuses a call that wasn't submitted, and has the node count it.</summary>
+    public void Refuse(IRequestSink node, ReplyStatus status, string message)
+    {
+        node.CountRefused(this, status);
+        Refuse(status, message);
+    }
+
+    /// <summary>Ends a call that wasn't submitted.</summary>
     public void Refuse(ReplyStatus status, string message)
     {
         Payload.Release();

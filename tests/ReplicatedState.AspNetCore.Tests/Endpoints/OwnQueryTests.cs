@@ -29,6 +29,7 @@ public sealed class OwnQueryTests : IAsyncLifetime
     [Fact]
     public async Task A_query_ends_at_once_and_allocates_nothing()
     {
+        CultureInfo.CurrentCulture = (CultureInfo)CultureInfo.InvariantCulture.Clone(); // stands for any other culture
         long least = long.MaxValue;
         for (int i = 0; i < 10; i++)
         {
@@ -64,6 +65,17 @@ public sealed class OwnQueryTests : IAsyncLifetime
 
         Assert.Same(before, ExecutionContext.Capture());
         Assert.Same(culture, CultureInfo.CurrentCulture);
+    }
+
+    [Fact]
+    public async Task A_command_is_checked_with_the_culture_in_which_it_would_run()
+    {
+        CultureInfo.CurrentCulture = new CultureInfo("") { NumberFormat = { NumberDecimalSeparator = ",", NumberGroupSeparator = "." } };
+
+        await Assert.ThrowsAsync<InvalidCommandException>(() => _divider.SetWrittenAsync(new WrittenNumber("1.234,50")).AsTask());
+
+        await _divider.SetWrittenAsync(new WrittenNumber("8"));
+        Assert.Equal(8, await _divider.ByAsync(1));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
 using ReplicatedState.AspNetCore.Observability;
+using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Tests.Observability;
 
@@ -101,6 +102,64 @@ public sealed class MetricsTests
         trio.Leader.Get<Runtime.Node.ReplicatedNode>().Dispose();
 
         await trio.Nodes[2].ShowsAsync("""has_quorum{group="stock"}""", 0);
+    }
+
+    [Fact]
+    public async Task A_leader_that_hangs_shows_neither_leadership_nor_a_quorum()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        await trio.Leader.ShowsAsync("""is_leader{group="stock"}""", 1);
+
+        using TroubledComputer.Hang hang = trio.Leader.Computer.HangShards();
+        await hang.Began;
+
+        await trio.Leader.ShowsAsync("""is_leader{group="stock"}""", 0);
+        await trio.Leader.ShowsAsync("""has_quorum{group="stock"}""", 0);
+    }
+
+    [Fact]
+    public async Task A_volume_that_hangs_hides_only_its_own_metrics()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["observability.metrics.collection_interval"] = "0" } };
+        await node.StartAsync();
+        await node.ReadyAsync();
+        var end = new TaskCompletionSource();
+        try
+        {
+            node.Computer.OnFreeBytes = end.Task.Wait;
+            await node.ShowsAsync("storage_free_bytes", null);
+            await node.ShowsAsync("cluster_size", 1);
+        }
+        finally
+        {
+            end.SetResult();
+        }
+
+        await node.ShowsAsync("storage_free_bytes", node.Computer.Free);
+    }
+
+    [Fact]
+    public async Task Calls_that_the_transport_refuses_count_as_errors()
+    {
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        var options = new ReplicatedStateClientOptions { Endpoints = { node.PeerAddress }, Resilience = { EnableRetry = false } };
+        await using var client = new ReplicatedStateClient(options);
+        var stock = new StockClient(client.Machine("stock"));
+        await stock.LastAsync();
+        Task[] calls;
+
+        using (TroubledComputer.Hang hang = node.Computer.HangShards())
+        {
+            await hang.Began;
+            calls = [.. Enumerable.Range(0, 8193).Select(_ => stock.LastAsync().AsTask())];
+            await Assert.ThrowsAsync<OverloadedException>(() => Task.WhenAny(calls).Unwrap());
+        }
+
+        await node.ShowsAsync("""errors_total{group="stock",code="overloaded"}""", 1);
+        await node.HoldsAsync("the failure", async () => await node.MetricAsync("""operations_failed{group="stock"}""") >= 1);
     }
 
     [Fact]

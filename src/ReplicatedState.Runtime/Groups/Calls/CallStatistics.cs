@@ -38,6 +38,13 @@ internal sealed class CallStatistics(bool isStriped = false)
             Count(status, nowUs - request.ArrivedUs);
     }
 
+    /// <summary>Counts a call that wasn't admitted, unless it was the caller's mistake. Any thread.</summary>
+    public void CountRefused(RequestKind kind, ReplyStatus status)
+    {
+        if (kind is RequestKind.Command or RequestKind.Query or RequestKind.OpenSession && IsFailure(status))
+            Count(status, tookUs: 0);
+    }
+
     /// <summary>Counts a command or query that has ended. Any thread.</summary>
     public void Count(ReplyStatus status, long tookUs)
     {

@@ -16,6 +16,9 @@ internal sealed class TroubledComputer : IClock, IDisk
     /// <summary>Runs before each sync of a file.</summary>
     public Action? OnSync { get; set; }
 
+    /// <summary>Runs whenever the free space is read.</summary>
+    public Action? OnFreeBytes { get; set; }
+
     /// <summary>Runs whenever the wall clock is read, as the Raft loop does in every turn.</summary>
     public Action? OnClock { get; set; }
 
@@ -42,7 +45,11 @@ internal sealed class TroubledComputer : IClock, IDisk
 
     public IStorageFile Open(string path, FileOpenMode mode) => new SyncedFile(_disk.Open(path, mode), this);
 
-    public long FreeBytes(string path) => Free;
+    public long FreeBytes(string path)
+    {
+        OnFreeBytes?.Invoke();
+        return Free;
+    }
 
     public long TotalBytes(string path) => _disk.TotalBytes(path);
 
