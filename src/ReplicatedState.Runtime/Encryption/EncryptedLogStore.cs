@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Numerics;
 using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Storage;
@@ -13,9 +14,10 @@ namespace ReplicatedState.Runtime.Encryption;
 internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long recordsMax = Cipher.RecordsMax / 2) : ILogStore
 {
     private const int ContextBytes = 4 + 8 + 8 + 8 + 1;
+    private const int BufferBytesMax = 8 * 1024 * 1024;
 
     private readonly Persist _entries = new();
-    private readonly PayloadSlab _buffer = new(new byte[256 * 1024]);
+    private PayloadSlab _buffer = new(new byte[256 * 1024]);
     private Cipher? _writing;
     private volatile StorageFailedException? _failure;
 
@@ -87,7 +89,7 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
     {
         Cipher cipher = Use(NextKey(), ref _writing);
         Span<byte> context = stackalloc byte[ContextBytes];
-        (PayloadSlab slab, int used) = (_buffer, 0);
+        (PayloadSlab slab, int used) = (BufferFor(entries), 0);
         foreach (Entry entry in entries)
         {
             int size = Cipher.OverheadBytes + entry.Payload.Length;
@@ -97,6 +99,16 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
             _entries.Entries.Add(new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, new Payload(slab, used, size)));
             used += size;
         }
+    }
+
+    /// <summary>Grows the buffer with the writes, up to a limit. Entries beyond that get arrays of their own.</summary>
+    private PayloadSlab BufferFor(List<Entry> entries)
+    {
+        long bytes = 0;
+        foreach (Entry entry in entries)
+            bytes += Cipher.OverheadBytes + entry.Payload.Length;
+        int wanted = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(bytes, BufferBytesMax));
+        return wanted > _buffer.Bytes.Length ? _buffer = new PayloadSlab(new byte[wanted]) : _buffer;
     }
 
     private EncryptionKey NextKey()

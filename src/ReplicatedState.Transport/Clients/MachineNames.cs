@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 
 namespace ReplicatedState.Transport.Clients;
@@ -7,7 +8,8 @@ namespace ReplicatedState.Transport.Clients;
 /// </summary>
 internal static class MachineNames
 {
-    private const int Slots = 64;
+    private const int Slots = 1024;
+    private const int CachedBytesMax = 256;
     private static readonly string?[] Seen = new string?[Slots];
 
     /// <summary>Returns the name; null if none was sent.</summary>
@@ -15,7 +17,9 @@ internal static class MachineNames
     {
         if (utf8.IsEmpty)
             return null;
-        int slot = (utf8.Length + (utf8[0] * 7) + (utf8[^1] * 31)) % Slots;
+        if (utf8.Length > CachedBytesMax)
+            return Encoding.UTF8.GetString(utf8);
+        int slot = (int)(XxHash3.HashToUInt64(utf8) % Slots);
         string? seen = Volatile.Read(ref Seen[slot]);
         if (seen is not null && Ascii.Equals(utf8, seen))
             return seen;

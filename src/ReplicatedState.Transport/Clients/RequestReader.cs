@@ -38,7 +38,9 @@ internal static class RequestReader
         request.AcknowledgedUpTo = fields.AcknowledgedUpTo;
         request.IdempotencyKey = fields.IdempotencyKey.IsEmpty ? default : fields.IdempotencyKey.ToArray();
         request.Caller = MachineNames.Get(fields.Caller) ?? "";
-        request.TraceParent = fields.TraceParent.Length == TraceParentLength ? Encoding.ASCII.GetString(fields.TraceParent) : null;
+        request.TraceParent = fields.TraceParent.Length != TraceParentLength ? null
+            : Ascii.Equals(fields.TraceParent, Tracing.NotSampled) ? Tracing.NotSampled
+            : Encoding.ASCII.GetString(fields.TraceParent);
         request.InPages = fields.InPages != 0;
         request.Cursor = fields.Cursor;
         request.Page = Number(fields.Page);

@@ -20,6 +20,25 @@ public sealed class EncryptedRecordTests
     public void The_encrypting_store_conforms(string check) => new LogStoreConformance(() => Open(_disk)).Run(check);
 
     [Fact]
+    public void A_large_write_is_encrypted_into_the_buffer_of_the_one_before()
+    {
+        Persist operation = Log.Operations.Append(
+            [.. Enumerable.Range(1, 32).Select(static i => new Entry((ulong)i, 1, EntryKind.Command, 0, Payload.Of(new byte[64 * 1024])))]);
+        using var encrypted = new EncryptedLogStore(new MemoryLogStore(), KeysOn(_disk));
+        using var plain = new MemoryLogStore();
+        encrypted.Write(new GroupId(2), operation);
+
+        Assert.InRange(BytesToWrite(encrypted) - BytesToWrite(plain), long.MinValue, 64 * 1024);
+
+        long BytesToWrite(ILogStore store)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            store.Write(Group, operation);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
     public void The_encrypting_store_passes_the_crash_sweep()
     {
         var output = new StringWriter();
