@@ -78,16 +78,24 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
                 NamingLeader(leader.Address).Submit(request);
         });
         await using NodeHost follower = await StartAsync(slow);
-        await using ReplicatedStateClient client = ClientOf(follower.Address, leader.Address);
-        (await client.Machine().CommandAsync(Call.Of("finds the leader"), default)).Dispose();
 
-        Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), ReadConsistency.Local, default).AsTask();
-        await Wait.UntilAsync(() => !slow.Kept.IsEmpty, "the follower has the query");
-        await Task.Delay(TimeSpan.FromSeconds(2)); // twice the silence after which a client looks for another node
-        ScriptedNode.Answer(Assert.Single(slow.Kept), body: "done"u8.ToArray());
+        // On a busy computer, the first connection can take so long that the client leaves the follower before the query.
+        for (int clients = 1; slow.Kept.IsEmpty; clients++)
+        {
+            Assert.InRange(clients, 1, 10);
+            await using ReplicatedStateClient client = ClientOf(follower.Address, leader.Address);
+            (await client.Machine().CommandAsync(Call.Of("finds the leader"), default)).Dispose();
+            Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), ReadConsistency.Local, default).AsTask();
+            await Wait.UntilAsync(() => !slow.Kept.IsEmpty || call.IsCompleted, "a node has the query");
+            if (slow.Kept.IsEmpty)
+                continue;
 
-        using ReplyBuffer reply = await call;
-        Assert.Equal("done", Encoding.UTF8.GetString(reply.Bytes.Span));
+            await Task.Delay(TimeSpan.FromSeconds(2)); // twice the silence after which a client looks for another node
+            ScriptedNode.Answer(Assert.Single(slow.Kept), body: "done"u8.ToArray());
+
+            using ReplyBuffer reply = await call;
+            Assert.Equal("done", Encoding.UTF8.GetString(reply.Bytes.Span));
+        }
     }
 
     private static ScriptedNode NamingLeader(string address) => new((_, request) =>
