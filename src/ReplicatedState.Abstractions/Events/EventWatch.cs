@@ -35,7 +35,8 @@ public static class EventWatch
         ArgumentNullException.ThrowIfNull(decode);
         var events = new List<MachineEvent<TEvent>>();
         int? moves = null; // until the first page
-        while (true)
+        InvalidReplyException? invalid = null;
+        while (invalid is null)
         {
             try
             {
@@ -43,6 +44,10 @@ public static class EventWatch
                     new EventRequest(eventId, from) { Moves = moves }, cancellationToken).ConfigureAwait(false);
                 from = Decode(page, from, name, decode, events);
                 moves = page.Moves;
+            }
+            catch (InvalidReplyException error)
+            {
+                invalid = error; // the events before the one that can't be decoded come first
             }
             catch (ConsensusException outage) when (moves is not null && (outage.IsRetryable || outage is NotLeaderException))
             {
@@ -57,11 +62,14 @@ public static class EventWatch
 
             events.Clear();
         }
+
+        throw invalid;
     }
 
     private static EventPosition Decode<TEvent>(
         in EventPage page, EventPosition from, string name, EventDecoder<TEvent> decode, List<MachineEvent<TEvent>> into)
     {
+        EventPosition? decoding = null;
         try
         {
             var reader = new MessagePackReader(page.Bytes);
@@ -78,7 +86,9 @@ public static class EventWatch
                     throw new MessagePackSerializationException(
                         $"The event at {position} comes after the one at {before.Index}.{before.Ordinal}.");
                 before = position.Offset.Next;
+                decoding = position;
                 into.Add(new MachineEvent<TEvent>(position, time, decode(ref reader)));
+                decoding = null;
             }
 
             return count >= 0 && next.Offset >= before && reader.End
@@ -87,7 +97,9 @@ public static class EventWatch
         }
         catch (Exception error) when (CallFormat.IsDecodingError(error))
         {
-            throw CallFormat.InvalidReply($"the watch of '{name}'", error);
+            if (decoding is null)
+                into.Clear(); // the page itself is malformed
+            throw CallFormat.InvalidReply($"the watch of '{name}'{(decoding is null ? "" : $" at the position {decoding}")}", error);
         }
     }
 }

@@ -148,6 +148,21 @@ public sealed class WatchTests
         await Assert.ThrowsAsync<InvalidReplyException>(() => TakeAsync(client, EventPosition.First, 1));
     }
 
+    [Fact]
+    public async Task An_event_that_cannot_be_decoded_ends_the_watch_after_the_earlier_ones_and_its_position_is_named()
+    {
+        byte[] page = Convert.FromHexString("940C00" + "940A0000A178" + "940B000001"); // a text at index 10, and a number at 11
+        var cluster = new ScriptedCluster(_ => new EndpointReply { Status = ReplyStatus.Ok, Body = ReplyBuffer.Copy(page), Group = 1 });
+        await using var client = new TestClient(cluster);
+        await using IAsyncEnumerator<MachineEvent<string>> watch = Watch(client, EventPosition.First).GetAsyncEnumerator();
+
+        Assert.True(await watch.MoveNextAsync());
+        Assert.Equal("x", watch.Current.Value);
+
+        InvalidReplyException error = await Assert.ThrowsAsync<InvalidReplyException>(() => watch.MoveNextAsync().AsTask());
+        Assert.Contains($"at the position {new EventPosition(1, 0, 11, 0)}", error.Message, StringComparison.Ordinal);
+    }
+
     private static IAsyncEnumerable<MachineEvent<string>> Watch(
         TestClient client, EventPosition from, CancellationToken cancellationToken = default) =>
         EventWatch.WatchAsync(
