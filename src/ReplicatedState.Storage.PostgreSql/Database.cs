@@ -29,6 +29,8 @@ internal sealed class Database : IDisposable
         // "primary" would include a read-only one.
         // Npgsql refuses anything but "any" for a single host. The store itself waits while that host is a standby.
         settings.TargetSessionAttributes = settings.Host!.Contains(',', StringComparison.Ordinal) ? "read-write" : "any";
+        // Of several hosts, Npgsql skips one for this long after a broken connection, even if it is the only primary.
+        settings.HostRecheckSeconds = Math.Min(settings.HostRecheckSeconds, 1);
         Schema = schema;
         ReconnectTimeout = options.ReconnectTimeout;
         Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";

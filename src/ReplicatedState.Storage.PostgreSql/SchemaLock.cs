@@ -30,9 +30,7 @@ internal sealed class SchemaLock(Database database)
             static row => (row.GetInt32(0), row.GetDateTime(1)))[0];
         connection.Execute("RESET ROLE");
 
-        // The keepalives free the lock of a host that has lost its power.
-        connection.Execute(
-            "SET lock_timeout = 500; SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3");
+        connection.Execute("SET lock_timeout = 500");
         for (int attempt = 0; attempt < Attempts; attempt++)
         {
             try

@@ -76,6 +76,10 @@ internal sealed partial class Session(Database database, Action<NpgsqlConnection
         _connection.Execute("SELECT set_config('search_path', $1, false)", Sql.Quote(database.Schema));
         // An idle node must keep its lock. Servers before version 14 lack the setting.
         _connection.Execute("SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'");
+        // Keepalives free the lock of a host that has lost its power, and keep an idle reader's connection open through a firewall.
+        _connection.Execute("SET tcp_keepalives_idle = 10; SET tcp_keepalives_interval = 5; SET tcp_keepalives_count = 3");
+        // None are sent while an answer is unacknowledged. Servers before version 12 lack the setting.
+        _connection.Execute("SELECT set_config(name, '25000', false) FROM pg_settings WHERE name = 'tcp_user_timeout'");
         prepare(_connection);
         return _connection;
     }

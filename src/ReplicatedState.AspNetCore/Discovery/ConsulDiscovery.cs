@@ -18,8 +18,9 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
-        using HttpResponseMessage answer =
-            await _client.SendAsync(HttpMethod.Get, Instances, null, isWatch: false, cancellationToken).ConfigureAwait(false);
+        using HttpResponseMessage answer = await _client
+            .LookUpAsync(() => _client.SendAsync(HttpMethod.Get, Instances, null, isWatch: false, cancellationToken))
+            .ConfigureAwait(false);
         // The index is taken as it comes, because it may go backwards. A query with 0 wouldn't block.
         _index = answer.Headers.TryGetValues("X-Consul-Index", out IEnumerable<string>? values)
             && ulong.TryParse(values.First(), out ulong index)

@@ -57,6 +57,21 @@ internal sealed class ProviderClient : IDisposable
         return await ReadAsync(answer, cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Looks the nodes up. A server that refuses this is left: it may be a learner of etcd, or limit its rate.</summary>
+    public async Task<T> LookUpAsync<T>(Func<Task<T>> calls)
+    {
+        int server = Volatile.Read(ref _current);
+        try
+        {
+            return await calls().ConfigureAwait(false);
+        }
+        catch (HttpRequestException)
+        {
+            Interlocked.CompareExchange(ref _current, (server + 1) % _servers.Length, server);
+            throw;
+        }
+    }
+
     /// <summary>Makes a call that is answered with one value a line, until the server ends it.</summary>
     public async IAsyncEnumerable<JsonNode> WatchAsync(
         HttpMethod method, string path, JsonNode? body, [EnumeratorCancellation] CancellationToken cancellation)

@@ -65,6 +65,20 @@ public sealed class ConsulDiscoveryTests
     }
 
     [Fact]
+    public async Task A_server_that_refuses_a_look_up_is_left_for_the_next()
+    {
+        await using FakeConsul refusing = new() { ValidToken = "another" }, working = new();
+        await refusing.StartAsync();
+        await working.StartAsync();
+        using var provider =
+            new ConsulDiscovery(new DiscoverySection { Endpoints = { refusing.Url, working.Url }, Token = FakeConsul.Token });
+
+        await Assert.ThrowsAsync<HttpRequestException>(() => provider.FindAsync(default));
+
+        Assert.Empty(await provider.FindAsync(default));
+    }
+
+    [Fact]
     public async Task A_blocking_query_reports_a_node_whose_check_has_expired()
     {
         await using var consul = new FakeConsul();

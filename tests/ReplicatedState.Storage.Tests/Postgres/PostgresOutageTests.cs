@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text;
 using ReplicatedState.CrashSweep.Postgres;
 using ReplicatedState.CrashSweep.Workload;
@@ -40,6 +42,23 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Add(store, "ab");
         Assert.False(proxy.IsArmed);
         Assert.Equal("ab", Letters(store));
+    }
+
+    [SkippableFact]
+    public void A_broken_connection_does_not_rule_out_the_only_primary_of_several_hosts()
+    {
+        using var proxy = new CuttingProxy(Server);
+        using var closed = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        Options.ConnectionString = $"{proxy.ConnectionString};Host Recheck Seconds=3600;"
+            + $"Host=127.0.0.1,127.0.0.1:{((IPEndPoint)closed.LocalEndPoint!).Port}";
+        using PostgresLogStore store = Open();
+        proxy.Arm(Cut.LostRequest, static _ => true);
+
+        Add(store, "a");
+
+        Assert.False(proxy.IsArmed);
+        Assert.Equal("a", Letters(store));
     }
 
     [SkippableFact]
