@@ -10,7 +10,7 @@ internal static class ConsensusConfigurationReader
 {
     private static readonly Dictionary<string, ConsensusKey> Keys = ConsensusKeys.All.ToDictionary(key => KeyName.NormalizePath(key.Path));
     private static readonly Dictionary<string, PlannedKey> Planned = PlannedKeys.All.ToDictionary(key => KeyName.NormalizePath(key.Path));
-    private const string Section = "consensus";
+    public const string Section = "consensus";
     private static readonly string PeersPath = KeyName.Normalize("peers");
 
     /// <summary>Sets the configured options and reports mistakes. Returns false if nothing is configured.</summary>

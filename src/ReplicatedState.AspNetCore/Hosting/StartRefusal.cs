@@ -29,7 +29,7 @@ public static class StartRefusal
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs unhandled)
     {
         if (unhandled is { IsTerminating: true, ExceptionObject: OperationCanceledException } && _isStopping)
-            Environment.Exit(0);
+            Environment.Exit(Environment.ExitCode); // a node that has failed stops the application too
         if (!unhandled.IsTerminating || SentenceOf(unhandled.ExceptionObject) is not { } sentence)
             return;
         Console.Error.WriteLine(sentence);

@@ -21,6 +21,8 @@ namespace ReplicatedState.AspNetCore.Hosting;
 internal sealed class TestIsolation(IServer? server, string? program) : IDisposable
 {
     private const string TestServer = "Microsoft.AspNetCore.TestHost.TestServer";
+    private const string TestHost = "Microsoft.AspNetCore.TestHost";
+    private const string TestRunner = "testhost";
     private const string DocumentTool = "GetDocument.Insider";
     private static readonly ConsensusOptions Defaults = new();
     private string? _directory;
@@ -30,10 +32,17 @@ internal sealed class TestIsolation(IServer? server, string? program) : IDisposa
     /// Whether another program of this process runs the application, as tests do. The application's <c>consensus.yaml</c> then describes
     /// another node than the one that is started here.
     /// </summary>
-    public static bool IsStartedByAnotherProgram(string application) =>
-        Assembly.GetEntryAssembly()?.GetName().Name is { } entry
+    public static bool IsStartedByAnotherProgram(string application) => IsStartedByAnotherProgram(
+        application,
+        Assembly.GetEntryAssembly()?.GetName().Name,
+        [.. AppDomain.CurrentDomain.GetAssemblies().Select(static assembly => assembly.GetName().Name)]);
+
+    /// <summary>The same, by the names of assemblies. A launcher may name its web library as the application.</summary>
+    public static bool IsStartedByAnotherProgram(string application, string? entry, string?[] loaded) =>
+        entry is not null
         && entry != application
-        && AppDomain.CurrentDomain.GetAssemblies().Any(loaded => loaded.GetName().Name == application);
+        && loaded.Contains(application)
+        && (entry is DocumentTool or TestRunner || loaded.Contains(TestHost));
 
     /// <summary>Replaces the port and the data directory where they have their default values.</summary>
     public void Apply(ConsensusOptions options)

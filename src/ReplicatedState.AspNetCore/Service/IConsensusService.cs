@@ -105,14 +105,14 @@ public interface IConsensusService
     /// Returns the present leadership, and then each change of leader, role or term that this node sees. A reader that is more than 256
     /// changes behind misses the oldest ones.
     /// </summary>
-    /// <param name="cancellationToken">Ends the sequence.</param>
+    /// <param name="cancellationToken">Ends the sequence. In a request, link it with <c>ApplicationStopping</c>.</param>
     IAsyncEnumerable<LeadershipInfo> WatchLeadershipAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Returns the present members, and then the members after each change. A reader that is more than 256 changes behind misses the oldest
     /// ones.
     /// </summary>
-    /// <param name="cancellationToken">Ends the sequence.</param>
+    /// <param name="cancellationToken">Ends the sequence. In a request, link it with <c>ApplicationStopping</c>.</param>
     IAsyncEnumerable<IReadOnlyList<NodeInfo>> WatchMembershipAsync(CancellationToken cancellationToken = default);
 
     /// <summary>

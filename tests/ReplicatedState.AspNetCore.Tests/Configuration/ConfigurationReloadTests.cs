@@ -52,6 +52,24 @@ public sealed class ConfigurationReloadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_missing_appsettings_file_does_not_reset_the_keys_that_it_had()
+    {
+        string file = Path.Combine(_root, "appsettings.json");
+        await File.WriteAllTextAsync(file, """{ "Consensus": { "Raft": { "TrailingLogs": 7 } } }""");
+        Write("");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+
+        File.Delete(file);
+        await LoggedAsync("so the node keeps its settings. Correct it: appsettings.json is missing, empty or invalid");
+        Assert.Equal(7, host.Services.GetRequiredService<LiveOptions>().Current.Raft.TrailingLogs);
+
+        await File.WriteAllTextAsync(file, """{ "AllowedHosts": "*" }""");
+        await LoggedAsync("the node has taken over raft.trailing_logs.");
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_file_that_changes_while_the_node_starts_is_taken_over()
     {
         Write("raft: { snapshot_threshold: 0 }");
@@ -85,6 +103,7 @@ public sealed class ConfigurationReloadTests : IDisposable
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
         builder.Logging.AddProvider(_messages);
+        builder.Configuration.AddJsonFile("appsettings.json", optional: true, reloadOnChange: true);
         builder.AddReplicatedState().AddStateMachine<Counter>();
         return builder.Build();
     }

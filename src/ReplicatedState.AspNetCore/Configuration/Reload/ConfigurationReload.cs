@@ -19,6 +19,10 @@ internal sealed partial class ConfigurationReload(
     ILogger<ConfigurationReload> logger) : IDisposable
 {
     private readonly Lock _gate = new();
+
+    /// <summary>The application's own files, such as appsettings.json, that had keys of the node when it last took them over.</summary>
+    private FileConfigurationProvider[] _files = [];
+
     private NodeConfiguration? _seen;
     private string? _trouble;
     private IDisposable? _registration;
@@ -27,6 +31,7 @@ internal sealed partial class ConfigurationReload(
     public void Start()
     {
         options.Replace(started.Options);
+        NoteFiles();
         _registration = ChangeToken.OnChange(configuration.GetReloadToken, Reload);
         if (source.HasChanged)
             Reload(); // a start can take long
@@ -41,7 +46,7 @@ internal sealed partial class ConfigurationReload(
         {
             try
             {
-                if (TroubleOf(configuration) is { } invalid)
+                if (FindTrouble() is { } invalid)
                     throw new InvalidConfigurationException(invalid);
                 NodeConfiguration changed = source.Read();
                 node.Adjust(NodeFactory.OptionsOf(changed));
@@ -49,6 +54,7 @@ internal sealed partial class ConfigurationReload(
                 Report(changed.Options);
                 foreach (string warning in changed.Warnings.Except((_seen ?? started).Warnings))
                     LogWarning(warning);
+                NoteFiles();
                 _seen = changed;
                 _trouble = null;
             }
@@ -88,11 +94,16 @@ internal sealed partial class ConfigurationReload(
 
     private static string PeersOf(ConsensusOptions options) => string.Join(',', options.Peers);
 
-    /// <summary>Why a file isn't used as it is now; null if all are.</summary>
-    private static string? TroubleOf(IConfiguration configuration) =>
-        (configuration as IConfigurationRoot)?.Providers
-            .Select(static provider => (provider as ConsensusFileProvider)?.Trouble)
-            .FirstOrDefault(static trouble => trouble is not null);
+    private IEnumerable<T> Providers<T>() => (configuration as IConfigurationRoot)?.Providers.OfType<T>() ?? [];
+
+    private void NoteFiles() => _files =
+        [.. Providers<FileConfigurationProvider>().Where(static file => file.GetChildKeys([], ConsensusConfigurationReader.Section).Any())];
+
+    /// <summary>Why a file isn't used as it is now; null if all are. .NET forgets all keys of a file that is missing or invalid.</summary>
+    private string? FindTrouble() => Providers<ConsensusFileProvider>().Select(static file => file.Trouble)
+        .Concat(_files.Where(static file => !file.GetChildKeys([], null).Any())
+            .Select(static file => $"{file.Source.Path} is missing, empty or invalid. If it is meant to be empty, give it any key"))
+        .FirstOrDefault(static trouble => trouble is not null);
 
     [LoggerMessage(101, LogLevel.Information, "The configuration has changed, and the node has taken over {Keys}.")]
     private partial void LogAdjusted(string keys);
