@@ -107,15 +107,15 @@ public sealed class CommandContext
             throw new ArgumentException(
                 "There is no command to schedule; the generated class of the machine's commands makes one.", nameof(command));
         CommandEffects effects = RunningEffects;
-        string machine = effects.Definition.Manifest.Name;
-        if (command.Machine != machine)
+        if (command.Machine != effects.MachineName)
             throw new ArgumentException(
-                $"The command '{command.Name}' is one of the machine '{command.Machine}', and this is '{machine}'.", nameof(command));
+                $"The command '{command.Name}' is one of the machine '{command.Machine}', and this is '{effects.MachineName}'.",
+                nameof(command));
         if (command.Since > MachineVersion)
             throw new InvalidOperationException(
                 $"The command '{command.Name}' came with machine version {command.Since}, and version {MachineVersion} is in effect.");
-        if (BehaviorLevel >= BehaviorLevels.CheckedTimers)
-            RequireDecodable(command, effects.Definition);
+        if (BehaviorLevel >= BehaviorLevels.CheckedTimers && effects.Definition is { } definition)
+            RequireDecodable(command, definition);
         long afterMs = (after.Ticks + TimeSpan.TicksPerMillisecond - 1) / TimeSpan.TicksPerMillisecond;
         return effects.Timers.Set(Now.ToUnixTimeMilliseconds() + afterMs, Caller, command.Bytes, BehaviorLevel);
     }

@@ -7,12 +7,18 @@ namespace ReplicatedState;
 /// The effects of a machine's commands besides its state: timers and events. Those of a running command take effect only if it doesn't
 /// throw.
 /// </summary>
-/// <param name="definition">The machine's type.</param>
+/// <param name="machineName">The machine's name.</param>
 /// <param name="machine">The machine.</param>
-internal sealed class CommandEffects(StateMachineDefinition definition, IStateMachine machine)
+internal sealed class CommandEffects(string machineName, IStateMachine machine)
 {
-    /// <summary>The machine's type.</summary>
-    public StateMachineDefinition Definition => definition;
+    public CommandEffects(StateMachineDefinition definition, IStateMachine machine)
+        : this(definition.Manifest.Name, machine) => Definition = definition;
+
+    /// <summary>The machine's name.</summary>
+    public string MachineName => machineName;
+
+    /// <summary>The machine's type. Null under the runtime of an earlier release, which may run with this assembly.</summary>
+    public StateMachineDefinition? Definition { get; }
 
     /// <summary>The machine; a migration or a restore replaces it.</summary>
     public IStateMachine Machine { get; set; } = machine;

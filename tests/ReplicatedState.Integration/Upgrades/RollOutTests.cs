@@ -65,7 +65,7 @@ public sealed class RollOutTests(PackedFeed feed)
             "the release before to halt",
             async () =>
                 await nodes.StatusAsync(2, group: 1, "halted") is { } halted
-                && halted.Contains("machine version 1107296257 is in effect and this binary has version 1", StringComparison.Ordinal),
+                && halted.Contains("machine version 1124073473 is in effect and this binary has version 1", StringComparison.Ordinal),
             () => nodes.Outputs);
 
         // A transfer that names the halted node is refused, because it lags. It becomes the successor only if there is no other.

@@ -72,7 +72,7 @@ public sealed class EventTests
     [Fact]
     public void Emitting_an_undeclared_event_fails_the_command_with_a_message()
     {
-        var context = new CommandContext { Effects = new CommandEffects(StateMachineDefinition.Of<Tally>(), Tally.Create()) };
+        var context = new CommandContext { Effects = new CommandEffects("tally", Tally.Create()) };
         InvalidOperationException refusal = Assert.Throws<InvalidOperationException>(() => context.Emit(new object()));
         Assert.Contains("[Emits<Object>]", refusal.Message, StringComparison.Ordinal);
         Assert.Throws<ArgumentNullException>(() => context.Emit((string)null!));
