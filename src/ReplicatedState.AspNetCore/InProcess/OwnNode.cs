@@ -9,8 +9,6 @@ namespace ReplicatedState.AspNetCore.InProcess;
 /// <summary>The node of this process, as its own client sees it.</summary>
 internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 {
-    private const long BehindMsMax = 250;
-
     public ClusterIdentity Cluster => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
 
     public string Members => node.MemberAddresses;
@@ -19,7 +17,7 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 
     public bool Serves(string? machine) => node.Serves(machine);
 
-    public bool KeepsUp(string? machine) => node.TakingQueries(machine)?.LastStatus is { IsLeaderSilent: false, BehindMs: < BehindMsMax };
+    public bool KeepsUp(string? machine) => node.TakingQueries(machine) is { Parts.FollowerReads.ArePrompt: true };
 
     public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
     {

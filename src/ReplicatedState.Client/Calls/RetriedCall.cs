@@ -228,7 +228,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
             case ReplyStatus.Overloaded:
                 // A full queue usually drains quickly. A node that stays overloaded may have lost its leadership because of it.
-                if (reply.Code != ReplyCodes.LeaderBusy && _overloaded++ > 0)
+                if (reply.Code != ReplyCodes.LeaderBusy && (_overloaded++ > 0 || endpoint != Preferred.Current))
                     Preferred.Leave(endpoint);
                 return RetryLater();
 

@@ -17,7 +17,7 @@ internal interface IOwnNode
     /// <summary>Whether the node has a leader, and a state of a machine to answer from.</summary>
     bool Serves(string? machine);
 
-    /// <summary>Whether the node serves a machine, hears its leader, and applies entries as they are committed.</summary>
+    /// <summary>Whether the node serves a machine, gets answers from its leader, and applies entries as they are committed.</summary>
     bool KeepsUp(string? machine);
 
     /// <summary>Runs a query at <see cref="ReadConsistency.Local"/> on this thread. False if it has to be sent as a call.</summary>

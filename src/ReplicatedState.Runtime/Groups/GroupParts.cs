@@ -48,6 +48,7 @@ internal sealed class GroupParts
         Storage = new GroupStorage(services.Storage, shard, group.Id, mail);
         Reports = new MemberReports(2L * raft.ElectionTimeoutMaxMs);
         CatchingUp = new CatchingUp(2L * raft.HeartbeatIntervalMs);
+        FollowerReads = new FollowerReads(node, CatchingUp);
 
         var calls = new CallTelemetry(node, services.Metrics, group.Name);
         Telemetry = new EntryTelemetry(
@@ -228,6 +229,9 @@ internal sealed class GroupParts
     public LeaderReport Report { get; }
 
     public CatchingUp CatchingUp { get; }
+
+    /// <summary>Whether this replica answers queries promptly as a follower.</summary>
+    public FollowerReads FollowerReads { get; }
 
     public LogTime Time { get; }
 

@@ -45,10 +45,12 @@ internal sealed partial class GroupReplica
         {
             Parts.Reads.OnConfirmed(read);
             Parts.CatchingUp.OnReadConfirmed(read.Index);
+            Parts.FollowerReads.OnConfirmed();
         }
 
         foreach (ReadContext failed in effects.ReadsFailed)
         {
+            Parts.FollowerReads.OnFailed();
             if (Parts.Proposals.IsPaused && CanAnswerAsFollower)
                 Parts.Reads.Hold(failed);
             else

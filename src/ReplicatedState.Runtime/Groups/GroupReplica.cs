@@ -111,9 +111,10 @@ internal sealed partial class GroupReplica
         Parts.Payloads.OnTick(nowMs, _services.Memory.IsTight);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
-        else if (Parts.CatchingUp.IsQuestionDue(nowMs))
+        else if (Parts.CatchingUp.IsQuestionDue(nowMs) || Parts.FollowerReads.IsProbeDue(nowMs))
             Parts.Reads.AskForIndex(_core);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
+        Parts.FollowerReads.Look();
         Parts.Status.OnTick(nowMs);
         Parts.Quiescence.OnTick(nowMs);
     }

@@ -111,6 +111,18 @@ public sealed class SharedReadCallTests
     }
 
     [Fact]
+    public async Task Queries_leave_an_overloaded_follower_for_the_leader_that_a_command_has_found()
+    {
+        await using TestClient client = Connect(static options => ((ScriptedOwnNode)options.OwnNode!).IsServing = true);
+        await client.CommandAsync("write");
+        Task<string> refused = client.QueryAsync("q");
+        _reads.Settle(Reply.Of(ReplyStatus.Overloaded));
+        await client.AdvanceUntilEndAsync(refused);
+
+        Assert.Equal("done", await client.QueryAsync("q").WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
+    [Fact]
     public async Task A_cancelled_query_keeps_its_bytes_for_the_node()
     {
         await using TestClient client = Connect();

@@ -204,6 +204,34 @@ public sealed class ReadModeTests
         Assert.Equal(ReplyStatus.NotLeader, call.Status);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_follower_that_lacks_answers_or_entries_of_its_leader_says_so_until_it_has_them_without_a_query(bool lacksAnswers)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        (TestNode leader, TestNode follower) = (cluster.Leader, Follower(cluster));
+        cluster.RunUntil(IsPrompt);
+        cluster.Network.Judge = (from, to, lane, _) =>
+            (lacksAnswers ? from == follower.Address && to == leader.Address : to == follower.Address && lane == Transport.Lane.Bulk)
+                ? FrameFate.Lost
+                : FrameFate.Arrives;
+        Add(cluster, 1);
+
+        follower.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => !IsPrompt());
+        for (int second = 0; second < 30; second++)
+        {
+            cluster.RunFor(1000);
+            Assert.False(IsPrompt());
+        }
+
+        cluster.Network.Judge = static (_, _, _, _) => FrameFate.Arrives;
+        cluster.RunUntil(IsPrompt);
+
+        bool IsPrompt() => follower.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.FollowerReads.ArePrompt;
+    }
+
     [Fact]
     public void A_follower_that_catches_up_slowly_sends_reads_to_the_leader_after_an_election_timeout()
     {
