@@ -103,7 +103,7 @@ internal sealed class MembershipOrders(
         }
 
         // A learner, or a member that is still being added, can be removed at any time.
-        if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs))
+        if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs, HoldsUpRemoval(cluster, member)))
             return null;
         _ = cluster.Remove(member.Id, index: 0);
         if (!open.Order.Force && !open.IsProposed && WhyAtRisk(system.Status, cluster, member) is { } risk)
@@ -181,7 +181,7 @@ internal sealed class MembershipOrders(
         bool isAbandoned = greetings.IsWipedThere(name)
             && peers.Find(member.Id) is not { IsConnected: true }
             && !HasArrivedAsVoter(system, member.Id);
-        if (!isAbandoned && MustWait(open, system, cluster, nowMs))
+        if (!isAbandoned && MustWait(open, system, cluster, nowMs, HoldsUpRemoval(cluster, member)))
             return null;
         Member readmitted = Founding.Describe(greeting) with { Labels = member.Labels };
         _ = cluster.Replace(member.Id, readmitted, index: 0, groups.Level);
@@ -205,18 +205,25 @@ internal sealed class MembershipOrders(
     }
 
     /// <summary>True if the groups still follow an earlier change, or the records don't show it yet.</summary>
-    private bool MustWait(OpenOrder open, GroupReplica system, SystemState cluster, long nowMs)
+    private bool MustWait(OpenOrder open, GroupReplica system, SystemState cluster, long nowMs, bool overtakes = false)
     {
         GroupStatus status = system.Status;
         bool areRecordsCurrent = status.Applied == status.LastIndex
             && ReferenceEquals(cluster, view.State)
             && (cluster.MembershipIndex != _proposed.MembershipIndex || nowMs >= _proposed.UntilMs);
-        if (open.IsProposed || (areRecordsCurrent && IsReached(cluster)))
+        if (open.IsProposed || (areRecordsCurrent && (overtakes || IsReached(cluster))))
             return false;
         open.Obstacle = AdministrationOutcome.Refuse(
             AdministrationRefusal.ChangeInProgress, "The groups still follow an earlier change of the cluster's members.");
         return true;
     }
+
+    /// <summary>Whether another member's removal waits for a majority that it lacks, among others, because this voter is gone.</summary>
+    private bool HoldsUpRemoval(SystemState cluster, Member member) =>
+        member.Standing == MemberStanding.Voter
+        && !Answers(member)
+        && cluster.Members.Values.Any(static other => other.Standing == MemberStanding.Leaving)
+        && !Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter)).HasQuorum(voter => Answers(cluster.Members[voter]));
 
     private AdministrationOutcome? DoneWhenReached(SystemState cluster, string message) =>
         IsReached(cluster) ? AdministrationOutcome.Done(message, cluster.MembershipIndex) : null;

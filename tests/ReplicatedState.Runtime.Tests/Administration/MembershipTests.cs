@@ -100,6 +100,31 @@ public sealed class MembershipTests
         Assert.Equal(2, VotersOf(cluster, TestCluster.Machine));
     }
 
+    [Theory]
+    [InlineData(AdministrationAction.RemoveMember, 1)]
+    [InlineData(AdministrationAction.ReplaceMember, 2)]
+    public void A_removal_that_waits_for_a_lost_voter_ends_when_that_one_is_removed_or_readmitted(AdministrationAction action, int voters)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        (TestNode lost, TestNode healthy) = (followers[0], followers[1]);
+        lost.Kill();
+        cluster.RunFor(3_000);
+        TestNode.Order forced = cluster.Leader.Administer(AdministrationAction.RemoveMember, healthy.Name, force: true, timeoutMs: 60_000);
+        cluster.RunFor(3_000);
+        if (action == AdministrationAction.ReplaceMember)
+        {
+            lost.Wipe();
+            lost.Start();
+        }
+
+        Done(cluster, cluster.Leader.Administer(action, lost.Name));
+
+        Done(cluster, forced);
+        Assert.Equal(voters, VotersOf(cluster, TestCluster.Machine));
+        Add(cluster, "a", 1);
+    }
+
     [Fact]
     public void Leadership_is_not_handed_to_a_member_that_does_not_answer()
     {
