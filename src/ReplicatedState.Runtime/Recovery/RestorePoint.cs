@@ -110,13 +110,27 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             BackupSummary backup = backups[i].Summary!;
             // The time of an index isn't known yet, and the other machines' snapshots may be later.
             if (WhyOutside(backup) is null && (i == 0 || Index is null || RangeIn(backup)!.FirstMs == backup.FromMs))
-                return [backups[i]];
+                return i + 1 < backups.Length && Completes(backups[i + 1].Summary!, backup) ? backups[i..(i + 2)] : [backups[i]];
             if (i > 0 && WhyOutside(backup.After(backups[i - 1].Summary!)) is null)
                 return [backups[i - 1], backups[i]];
         }
 
         return null;
     }
+
+    /// <summary>
+    /// Whether the next backup may have entries up to the point that a backup lacks. The clock of the node that saved it may have been
+    /// ahead, and it reads the logs of its machines one after the other.
+    /// </summary>
+    private bool Completes(BackupSummary next, BackupSummary backup) =>
+        next.Epoch == backup.Epoch
+        && next.Groups.Select(static group => group.Group).SequenceEqual(backup.Groups.Select(static group => group.Group))
+        && (Index is null || RangeIn(backup)!.LastMs > backup.UntilMs)
+        && backup.Groups.Zip(next.Groups).Any(same =>
+            same.First.LastIndex < same.Second.LastIndex && same.First.LastMs < (TimeMs ?? RangeIn(backup)!.LastMs))
+        && next.After(backup) is var both
+        && both.FromMs <= backup.FromMs
+        && WhyOutside(both) is null;
 
     private bool IsAfter(ListedBackup backup) =>
         Index is null ? TimeMs > backup.Summary!.UntilMs : Index > (RangeIn(backup.Summary!)?.LastIndex ?? 0);

@@ -23,6 +23,8 @@ internal sealed record OpenedBackup(FileStream Stream, BackupFile File) : IDispo
         // It may be the newest one, and an older one must not take its place unnoticed.
         if (all[0].Problem is { } problem)
             throw new ToolException(ExitCode.Failed, $"{problem} Move it out of {path}, or name a file.");
+        if (point is null && all.LastOrDefault(other => IsAhead(other.Summary!, all[^1].Summary!)) is { } ahead)
+            Printer.Tell($"{ahead.Name} has entries that the newer {all[^1].Name} lacks. Name it to use it.");
         OpenedBackup? opened = null;
         foreach (ListedBackup chosen in point?.Choose(all, HasKey) ?? [all[^1]])
         {
@@ -31,6 +33,8 @@ internal sealed record OpenedBackup(FileStream Stream, BackupFile File) : IDispo
         }
 
         return opened!;
+
+        static bool IsAhead(BackupSummary one, BackupSummary other) => one.Cluster == other.Cluster && one.IsAheadOf(other);
 
         bool HasKey(ListedBackup backup) => backup.Summary!.KeyId is not { } id || call.Keys.Any(key => key.ToString() == id);
     }

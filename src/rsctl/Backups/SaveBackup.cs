@@ -64,8 +64,8 @@ internal static class SaveBackup
                     Printer.Tell($"'{node.NodeId}' runs an earlier release, so the backup has new snapshots and no log.");
                 return backup;
             }
-            catch (Exception failure) when (
-                nodes.Count > 0 && failure is InvalidSnapshotException or ToolException { Code: not (ExitCode.Denied or ExitCode.Usage) })
+            catch (Exception failure) when (nodes.Count > 0 && failure
+                is InvalidSnapshotException or StorageFailedException or ToolException { Code: not (ExitCode.Denied or ExitCode.Usage) })
             {
                 Printer.Tell($"{failure.Message} Asking '{nodes.Peek().NodeId}' instead.");
             }

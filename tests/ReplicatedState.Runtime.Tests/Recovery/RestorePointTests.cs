@@ -77,6 +77,42 @@ public sealed class RestorePointTests
             new(name, 0, new BackupSummary(Guid.Empty, "", "n1", range.LastMs, IsStale: false, KeyId: null, [range]), null);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_next_backup_completes_one_whose_node_had_its_clock_ahead(bool hasSnapshotBetween)
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        TestCall saved = cluster.Issue("a");
+        BackupFile first = cluster.Save();
+        TestCall later = cluster.Issue("b");
+        var point = new RestorePoint(TimeMs: cluster.Leader.Inspect().LogTimeMs);
+        cluster.Issue("c");
+        if (hasSnapshotBetween)
+            cluster.Snapshot(cluster.Leader);
+        BackupFile second = cluster.Save();
+        ListedBackup[] folder =
+            [new("first", 0, first.Summary with { SavedAtMs = point.TimeMs!.Value + 1 }, null), new("second", 0, second.Summary, null)];
+
+        Assert.Equal(folder, point.Choose(folder));
+
+        cluster.Restore(second.After(first), point);
+        Assert.Equal([saved.Text(), later.Text()], cluster.Issued());
+    }
+
+    [Theory]
+    [InlineData(990, 1)]
+    [InlineData(1010, 2)]
+    public void The_next_backup_completes_the_other_machines_for_an_index_that_came_while_one_was_saved(long entryMs, int backups)
+    {
+        ListedBackup[] folder = [Listed("first", 1000, new(1, "a", 1, 0, 5, 900)), Listed("second", 2000, new(1, "a", 1, 0, 6, 1005))];
+
+        Assert.Equal(folder[..backups], new RestorePoint(Index: 9, Group: "z").Choose(folder));
+
+        ListedBackup Listed(string name, long atMs, SavedRange other) =>
+            new(name, 0, new BackupSummary(Guid.Empty, "", "n1", atMs, false, null, [other, new(2, "z", 1, 0, 9, entryMs)]), null);
+    }
+
     [Fact]
     public void A_moment_before_the_first_entry_is_refused()
     {
