@@ -34,8 +34,8 @@ internal static class BehaviorLevels
     /// </summary>
     public const int CheckedTimers = 4;
 
-    /// <summary>An <see cref="EndOfStreamException"/> fails its command instead of halting the machine.</summary>
-    public const int TruncatedInput = 4;
+    /// <summary>An error of a stream in memory fails its command instead of halting the machine.</summary>
+    public const int MalformedInput = 4;
 
     /// <summary>The newest level that this build supports.</summary>
     public const int Newest = PausedExpiry;

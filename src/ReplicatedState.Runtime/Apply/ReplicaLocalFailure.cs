@@ -16,13 +16,15 @@ namespace ReplicatedState.Runtime.Apply;
 /// </remarks>
 internal static class ReplicaLocalFailure
 {
+    /// <summary>COR_E_IO. An error of the operating system has a code of its own.</summary>
+    private const int GeneralIoError = unchecked((int)0x80131620);
+
     /// <summary>True if the exception, or one that it wraps, may have occurred on this replica alone.</summary>
     public static bool Explains(Exception exception, int behaviorLevel)
     {
         for (Exception? at = exception; at is not null; at = at.InnerException)
         {
-            // Commands have only streams in memory, such as over an argument that a client has cut short.
-            if (IsLocal(at) && !(at is EndOfStreamException && behaviorLevel >= BehaviorLevels.TruncatedInput))
+            if (IsLocal(at) && !(behaviorLevel >= BehaviorLevels.MalformedInput && IsOfStreamInMemory(at)))
                 return true;
             if (at is AggregateException { InnerExceptions.Count: > 1 } several
                 && several.InnerExceptions.Any(inner => Explains(inner, behaviorLevel)))
@@ -31,6 +33,10 @@ internal static class ReplicaLocalFailure
 
         return false;
     }
+
+    /// <summary>What <see cref="BinaryReader"/> and <see cref="MemoryStream"/> throw for a caller's short or malformed bytes.</summary>
+    private static bool IsOfStreamInMemory(Exception exception) =>
+        exception is EndOfStreamException || (exception.GetType() == typeof(IOException) && exception.HResult == GeneralIoError);
 
     private static bool IsLocal(Exception exception) => exception is
         OutOfMemoryException or InsufficientExecutionStackException or StackOverflowException

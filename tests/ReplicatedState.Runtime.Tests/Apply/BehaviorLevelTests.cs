@@ -40,13 +40,16 @@ public sealed class BehaviorLevelTests
     }
 
     [Theory]
-    [InlineData(BehaviorLevels.TruncatedInput - 1, null)]
-    [InlineData(BehaviorLevels.TruncatedInput, ReplyStatus.Failed)]
-    public void A_command_that_reads_past_the_end_of_its_input_halts_the_machine_only_at_earlier_levels(int level, ReplyStatus? status)
+    [InlineData("end-of-stream", BehaviorLevels.MalformedInput - 1, null)]
+    [InlineData("end-of-stream", BehaviorLevels.MalformedInput, ReplyStatus.Failed)]
+    [InlineData("negative-length", BehaviorLevels.MalformedInput - 1, null)]
+    [InlineData("negative-length", BehaviorLevels.MalformedInput, ReplyStatus.Failed)]
+    [InlineData("io", BehaviorLevels.MalformedInput, null)]
+    public void A_malformed_stream_in_memory_halts_the_machine_only_at_earlier_levels(string kind, int level, ReplyStatus? status)
     {
         _replica.Raise(new EffectiveVersion(1, level));
 
-        Assert.Equal(status, _replica.CallOnce(Tally.Throw("end-of-stream"))?.Status);
+        Assert.Equal(status, _replica.CallOnce(Tally.Throw(kind))?.Status);
     }
 
     [Fact]

@@ -271,17 +271,20 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
     private static Exception ExceptionOf(string kind) => kind switch
     {
         "memory" => new InsufficientMemoryException(),
-        "io" => new IOException("disk on fire"),
+        "io" => new IOException("disk on fire", hresult: 5),
         "wrapped-io" => new InvalidOperationException("outer", new IOException("inner")),
         "aggregate-timeout" => new AggregateException(new InvalidOperationException("first"), new TimeoutException("second")),
         "canceled" => new OperationCanceledException(),
         "type-load" => new TypeInitializationException("Some.Type", new InvalidOperationException("static constructor")),
         "generic" => new GenericException<int>(),
         "invalid-command" => new InvalidCommandException("thrown by the machine itself"),
-        "end-of-stream" => new InvalidDataException("cut short", new EndOfStreamException()),
+        "end-of-stream" => new InvalidDataException("cut short", ReadString([5, 0x61])),
+        "negative-length" => ReadString([0xFF, 0xFF, 0xFF, 0xFF, 0x0F]),
         "message-throws" => new SilentException(),
         _ => new InvalidOperationException("the " + kind + " was wrong"),
     };
+
+    private static Exception ReadString(byte[] malformed) => Record.Exception(new BinaryReader(new MemoryStream(malformed)).ReadString);
 
     private delegate void WriteArguments(ref MessagePackWriter writer);
 
