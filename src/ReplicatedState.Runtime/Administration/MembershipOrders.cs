@@ -70,7 +70,7 @@ internal sealed class MembershipOrders(
             return null;
         if (NewcomerNamed(cluster, name) is not { } greeting)
         {
-            open.Obstacle = NotSeen(name);
+            open.Obstacle = NotSeen(cluster, name);
             return null;
         }
 
@@ -214,16 +214,23 @@ internal sealed class MembershipOrders(
         if (open.IsProposed || (areRecordsCurrent && (overtakes || IsReached(cluster))))
             return false;
         open.Obstacle = AdministrationOutcome.Refuse(
-            AdministrationRefusal.ChangeInProgress, "The groups still follow an earlier change of the cluster's members.");
+            AdministrationRefusal.ChangeInProgress,
+            $"The groups still follow an earlier change of the cluster's members.{Delay(cluster)}");
         return true;
     }
 
-    /// <summary>Whether another member's removal waits for a majority that it lacks, among others, because this voter is gone.</summary>
+    /// <summary>Whether another member's removal waits for a majority of the remaining voters, and this one is missing.</summary>
     private bool HoldsUpRemoval(SystemState cluster, Member member) =>
         member.Standing == MemberStanding.Voter
         && !Answers(member)
         && cluster.Members.Values.Any(static other => other.Standing == MemberStanding.Leaving)
         && !Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter)).HasQuorum(voter => Answers(cluster.Members[voter]));
+
+    /// <summary>What a change may be waiting for, as sentences that each begin with a space.</summary>
+    private string Delay(SystemState cluster) => string.Concat(cluster.Members.Values.Select(member =>
+        member.Standing == MemberStanding.Leaving ? $" '{member.Name}' is leaving."
+        : Answers(member) ? ""
+        : $" '{member.Name}' doesn't answer."));
 
     private AdministrationOutcome? DoneWhenReached(SystemState cluster, string message) =>
         IsReached(cluster) ? AdministrationOutcome.Done(message, cluster.MembershipIndex) : null;
@@ -261,8 +268,8 @@ internal sealed class MembershipOrders(
 
         return reachable > voters / 2
             ? null
-            : $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached and take entries now, "
-                + "so no change could be committed.";
+            : $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
+                + "and take entries now, so no change could be committed.";
     }
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
@@ -272,10 +279,12 @@ internal sealed class MembershipOrders(
             ? greeting
             : null;
 
-    private static AdministrationOutcome NotSeen(string name) => AdministrationOutcome.Refuse(
+    private AdministrationOutcome NotSeen(SystemState cluster, string name) => AdministrationOutcome.Refuse(
         AdministrationRefusal.NodeNotSeen,
-        $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
-        + "and to name members of this cluster as its peers.");
+        greetings.Latest.Any(heard => heard.Name == name && cluster.Removed.Contains(heard.Node))
+            ? $"The node called '{name}' was removed. Empty its data directory, and start it with members of this cluster as its peers."
+            : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
+                + "and to name members of this cluster as its peers.");
 
     private static AdministrationOutcome Unknown(string name) =>
         AdministrationOutcome.Refuse(AdministrationRefusal.UnknownMember, $"The cluster has no member '{name}'.");

@@ -219,6 +219,10 @@ public sealed class JoiningTests
 
         cluster.RunUntil(() => addition.Outcome is not null);
         Assert.Equal($"The addition was called off: '{newcomer.Name}' has been removed.", addition.Outcome!.Message);
+
+        TestNode.Order again = cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 3_000);
+        cluster.RunUntil(() => again.Outcome is not null);
+        Assert.Contains("Empty its data directory", again.Outcome!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -112,6 +112,10 @@ public sealed class MembershipTests
         cluster.RunFor(3_000);
         TestNode.Order forced = cluster.Leader.Administer(AdministrationAction.RemoveMember, healthy.Name, force: true, timeoutMs: 60_000);
         cluster.RunFor(3_000);
+        TestNode.Order other = cluster.Leader.Administer(AdministrationAction.AddMember, "n9", timeoutMs: 1_000);
+        cluster.RunUntil(() => other.Outcome is not null);
+        Assert.Contains($"'{healthy.Name}' is leaving.", other.Outcome!.Message, StringComparison.Ordinal);
+        Assert.Contains($"'{lost.Name}' doesn't answer.", other.Outcome.Message, StringComparison.Ordinal);
         if (action == AdministrationAction.ReplaceMember)
         {
             lost.Wipe();
