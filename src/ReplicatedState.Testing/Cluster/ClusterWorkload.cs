@@ -211,8 +211,8 @@ internal sealed class ClusterWorkload(ClusterPlan plan) : NodeWorkload
     }
 
     /// <summary>
-    /// Runs the user's code once, and never throws. An exception of that code ends the run, except for those of the cluster, which every
-    /// client may get during faults.
+    /// Runs the user's code once, and never throws. An exception of that code ends the run, except for refusals of the cluster, which
+    /// every client may get during faults.
     /// </summary>
     private async Task RunAsync(ClusterClient client)
     {
@@ -226,7 +226,7 @@ internal sealed class ClusterWorkload(ClusterPlan plan) : NodeWorkload
         {
             good = true; // the machine's own answer, and so a replicated one
         }
-        catch (ConsensusException e)
+        catch (ConsensusException e) when (e is not CommandFailedException and not InvalidReplyException)
         {
             Simulation.Log?.Note(null, $"{client.Name} gives up: {e.Message}");
         }

@@ -20,6 +20,7 @@ public sealed class SimulatedCluster<TMachine>
     private static readonly TimeSpan ProgressEvery = TimeSpan.FromSeconds(5);
     private readonly List<ClientPlan> _clients = [];
     private readonly List<(string Name, Func<IStateMachine, bool> Holds)> _invariants = [];
+    private readonly List<Type> _checkedTypes = [];
     private NextVersion? _next;
     private int _nodes = 3;
     private Faults _faults = ReplicatedState.Testing.Faults.None;
@@ -71,12 +72,13 @@ public sealed class SimulatedCluster<TMachine>
         if (next.Name != old.Name || next.Version <= old.Version)
             throw new ArgumentException(
                 $"'{next.Name}' of version {next.Version} isn't a later version of '{old.Name}' of version {old.Version}.", nameof(TNext));
-        _next = new NextVersion(StateMachineDefinition.Of<TNext>(), StateMachineDefinition.Of<WatchedMachine<TNext>>());
+        _next = new NextVersion(typeof(TNext), StateMachineDefinition.Of<TNext>(), StateMachineDefinition.Of<WatchedMachine<TNext>>());
         return this;
     }
 
     /// <summary>
     /// Sets the simulated time during which clients make calls and faults occur. After that all faults end. The default is 20 s.
+    /// A script with later steps extends the time to a second after its last one.
     /// </summary>
     /// <param name="time">At least one second.</param>
     public SimulatedCluster<TMachine> Duration(TimeSpan time)
@@ -128,6 +130,7 @@ public sealed class SimulatedCluster<TMachine>
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(holds);
+        _checkedTypes.Add(typeof(TVersion));
         _invariants.Add((name, machine => machine is not TVersion version || holds(version)));
         return this;
     }
@@ -203,6 +206,8 @@ public sealed class SimulatedCluster<TMachine>
             throw new InvalidOperationException("The cluster has no clients, so nothing would happen: add some with Clients.");
         if (_faults.Steps.FirstOrDefault(s => s.HighestNode > _nodes) is { } step)
             throw new InvalidOperationException($"The script names node {step.HighestNode}, and there are {_nodes}.");
+        if (_checkedTypes.Find(type => type != typeof(TMachine) && type != _next?.Type) is { } other)
+            throw new InvalidOperationException($"An invariant is for {other}, which no node runs, so it would never be checked.");
         return new ClusterPlan(
             _next?.Definition ?? StateMachineDefinition.Of<TMachine>(),
             StateMachineDefinition.Of<WatchedMachine<TMachine>>(),
@@ -240,10 +245,12 @@ public sealed class SimulatedCluster<TMachine>
     private (SimulationResult Result, ClusterWorkload Workload) Simulate(ClusterPlan plan, ulong seed, RunOptions options, TextWriter? log)
     {
         var workload = new ClusterWorkload(plan);
+        TimeSpan lastStep = plan.Faults.Steps.Select(step => step.At).DefaultIfEmpty().Max();
+        TimeSpan duration = lastStep < _duration ? _duration : lastStep + TimeSpan.FromSeconds(1);
         NodeSimulationOptions Adjust(NodeSimulationOptions drawn) => Plant(drawn with
         {
             Nodes = _nodes,
-            FaultyUs = (long)_duration.TotalMicroseconds,
+            FaultyUs = (long)duration.TotalMicroseconds,
             Clients = plan.Clients.Count,
             Faults = plan.WatchedNext is null ? plan.Faults.Of(drawn.Faults, seed) : plan.Faults.WithUpgrade(drawn.Faults, seed),
             Network = plan.Faults.HasRandom ? drawn.Network : drawn.Network with { LatePerMille = 0 },
@@ -253,5 +260,5 @@ public sealed class SimulatedCluster<TMachine>
     }
 
     /// <summary>The version to which nodes are upgraded.</summary>
-    private sealed record NextVersion(StateMachineDefinition Definition, StateMachineDefinition Watched);
+    private sealed record NextVersion(Type Type, StateMachineDefinition Definition, StateMachineDefinition Watched);
 }

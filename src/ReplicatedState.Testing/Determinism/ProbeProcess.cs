@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Reflection;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -145,7 +146,9 @@ internal static class ProbeProcess
         var options = (JsonObject)root["runtimeOptions"]!;
         if (options["configProperties"] is not JsonObject properties)
             options["configProperties"] = properties = [];
-        AppContext.TryGetSwitch(InvariantMode, out bool isInvariant);
+
+        // The switch alone doesn't tell, because an environment variable can set the mode too.
+        bool isInvariant = CultureInfo.GetCultures(CultureTypes.AllCultures).Length == 1;
         properties[InvariantMode] = environment == ProbeEnvironment.Other && HasCultureData(isInvariant) ? !isInvariant : isInvariant;
         properties[PredefinedCultures] = false;
         using var writer = new StreamWriter(path);

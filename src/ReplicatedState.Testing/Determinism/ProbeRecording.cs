@@ -13,7 +13,7 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
     private const int StepMs = 1_234;
     private const int FiredAtEndMax = 1_000;
     private readonly Lock _gate = new();
-    private readonly ProbeReplay _replay = new(definition);
+    private readonly ProbeReplay _replay = new(definition) { FindsFaults = true };
     private readonly List<ProbeCall> _calls = [];
     private long _nowMs = BeginMs;
 

@@ -1,7 +1,5 @@
-using System.Buffers;
 using System.Globalization;
-using System.IO.Hashing;
-using MessagePack;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Testing.Replay;
 using ReplicatedState.Timers;
 
@@ -11,6 +9,9 @@ namespace ReplicatedState.Testing.Determinism;
 internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo? culture = null)
 {
     private readonly MachineReplica _replica = new(definition);
+
+    /// <summary>Whether it throws for the faults that all executions would repeat alike, so that no comparison finds them.</summary>
+    public bool FindsFaults { get; init; }
 
     /// <summary>Executes recorded calls. If the machine can't be restored from a snapshot, it stops there.</summary>
     /// <param name="definition">The machine.</param>
@@ -57,16 +58,7 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
         return ComputeHash() == expected ? null : "the state that was restored from its snapshot is a different one";
     }
 
-    /// <summary>Covers what replicas must agree on besides replies: the state, the timers, and the last command's events.</summary>
-    private UInt128 ComputeHash()
-    {
-        var effects = new ArrayBufferWriter<byte>();
-        var writer = new MessagePackWriter(effects);
-        Timers.Write(ref writer);
-        writer.WriteRaw(_replica.LastEvents);
-        writer.Flush();
-        return _replica.ComputeStateHash() ^ XxHash128.HashToUInt128(effects.WrittenSpan);
-    }
+    private UInt128 ComputeHash() => _replica.ComputeStateHash() ^ _replica.ComputeEffectsHash();
 
     /// <summary>The timers that commands have set.</summary>
     public TimerQueue Timers => _replica.Timers;
@@ -77,8 +69,7 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
         CultureInfo.CurrentCulture = culture ?? CultureInfo.InvariantCulture;
         try
         {
-            RecordedReply reply = isQuery ? _replica.Query(payload, inPages) : _replica.Apply(payload, stamp);
-            return new ProbeOutcome(reply, ComputeHash());
+            return isQuery ? Query(payload, inPages) : Apply(payload, stamp);
         }
         catch (InsufficientExecutionStackException endless)
         {
@@ -93,4 +84,24 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
             CultureInfo.CurrentCulture = before;
         }
     }
+
+    private ProbeOutcome Query(byte[] payload, bool inPages)
+    {
+        UInt128? before = FindsFaults ? ComputeHash() : null;
+        var outcome = new ProbeOutcome(_replica.Query(payload, inPages), ComputeHash());
+        if (FindsFaults && outcome.StateHash != before)
+            throw Fault(payload, "changes the state, but only one replica runs a query");
+        return outcome;
+    }
+
+    private ProbeOutcome Apply(byte[] payload, in CommandStamp stamp)
+    {
+        RecordedReply reply = _replica.Apply(payload, stamp);
+        if (FindsFaults && reply.Status == ReplyStatus.Failed && ReplicaLocalFailure.Explains(_replica.LastException!, stamp.BehaviorLevel))
+            throw Fault(payload, $"throws {reply.Code}, which halts a replica, because the others may not have thrown it");
+        return new ProbeOutcome(reply, ComputeHash());
+    }
+
+    private NondeterminismException Fault(byte[] payload, string what) =>
+        new(definition.Manifest.Name, [$"{CallText.OfCall(definition, payload)} {what}."], _replica.LastException);
 }

@@ -9,6 +9,9 @@ namespace ReplicatedState.Testing.Golden;
 /// </summary>
 internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCommand> Commands, byte[] Snapshot, UInt128 StateHash)
 {
+    /// <summary>The hash of the events and timers after each command; null in a file of a release that didn't write it.</summary>
+    public UInt128? EffectsHash { get; init; }
+
 #pragma warning disable RS0030 // Text beside somebody's tests, under version control: nothing that has to outlive a power cut.
     public static bool Exists(string path) => File.Exists(path);
 
@@ -51,6 +54,8 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
 
         text.Append(CultureInfo.InvariantCulture, $"snapshot {Convert.ToHexString(Snapshot)}\n");
         text.Append(CultureInfo.InvariantCulture, $"state {StateHash:X32}\n");
+        if (EffectsHash is { } effects)
+            text.Append(CultureInfo.InvariantCulture, $"effects {effects:X32}\n");
         return text.ToString();
     }
 
@@ -72,7 +77,9 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
                 return $"its command {kept.Index} was answered with '{kept.Reply}', and now is with '{now.Reply}'";
         }
 
-        return StateHash == other.StateHash ? null : "the commands lead to another state";
+        if (StateHash != other.StateHash)
+            return "the commands lead to another state";
+        return EffectsHash is null || EffectsHash == other.EffectsHash ? null : "the commands emit other events or set other timers";
     }
 
     private static GoldenFile Parse(string[] lines)
@@ -94,13 +101,14 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         }
 
         byte[] snapshot = Convert.FromHexString(After("snapshot", lines[at]));
-        return new GoldenFile(
-            version,
-            level,
-            commands,
-            snapshot,
-            UInt128.Parse(After("state", lines[at + 1]), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        return new GoldenFile(version, level, commands, snapshot, HashAfter("state", lines[at + 1]))
+        {
+            EffectsHash = string.IsNullOrWhiteSpace(lines.ElementAtOrDefault(at + 2)) ? null : HashAfter("effects", lines[at + 2]),
+        };
     }
+
+    private static UInt128 HashAfter(string keyword, string line) =>
+        UInt128.Parse(After(keyword, line), NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     private static string After(string keyword, string line) =>
         line.StartsWith(keyword + ' ', StringComparison.Ordinal)

@@ -86,12 +86,15 @@ public sealed class GoldenFiles<TMachine>
     {
         int version = _definition.Manifest.Version;
         GoldenCommand[] commands = [.. calls.Where(static call => !call.IsQuery).Select(GoldenCommand.Of)];
-        IStateMachine machine = Execute(commands, version, level, out _);
+        IStateMachine machine = Execute(commands, version, level, out _, out UInt128 effects);
         var bytes = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(bytes);
         machine.WriteSnapshot(ref writer, version);
         writer.Flush();
-        return new GoldenFile(version, level, commands, bytes.WrittenSpan.ToArray(), machine.ComputeStateHash(version));
+        return new GoldenFile(version, level, commands, bytes.WrittenSpan.ToArray(), machine.ComputeStateHash(version))
+        {
+            EffectsHash = effects,
+        };
     }
 
     private string? Misunderstanding(GoldenFile file)
@@ -100,11 +103,13 @@ public sealed class GoldenFiles<TMachine>
             return $"it is of version {file.Version}, and this build has version {_definition.Manifest.Version}";
         if (file.Level > BehaviorLevels.Newest)
             return $"it is of behaviour level {file.Level}, and this release of ReplicatedState knows level {BehaviorLevels.Newest}";
-        IStateMachine lived = Execute(file.Commands, file.Version, file.Level, out string? difference);
+        IStateMachine lived = Execute(file.Commands, file.Version, file.Level, out string? difference, out UInt128 effects);
         if (difference is not null)
             return difference;
         if (lived.ComputeStateHash(file.Version) != file.StateHash)
             return "its commands lead to another state than they did";
+        if (file.EffectsHash is { } kept && kept != effects)
+            return "its commands emit other events or set other timers than they did";
         IStateMachine restored = _definition.Create();
         var reader = new MessagePackReader(file.Snapshot);
         restored.ReadSnapshot(ref reader, file.Version);
@@ -127,13 +132,16 @@ public sealed class GoldenFiles<TMachine>
         return machine.ComputeStateHash(_definition.Manifest.Version);
     }
 
-    private IStateMachine Execute(IReadOnlyList<GoldenCommand> commands, int version, int level, out string? difference)
+    private IStateMachine Execute(
+        IReadOnlyList<GoldenCommand> commands, int version, int level, out string? difference, out UInt128 effects)
     {
         difference = null;
+        effects = 0;
         var replica = new MachineReplica(_definition);
         foreach (GoldenCommand command in commands)
         {
             string reply = GoldenCommand.Describe(replica.Apply(command.Payload, command.StampAt(version, level)));
+            effects = (effects * 31) + replica.ComputeEffectsHash();
             if (reply != command.Reply)
                 difference ??= $"its command {command.Index} is answered with '{reply}', and was with '{command.Reply}'";
         }

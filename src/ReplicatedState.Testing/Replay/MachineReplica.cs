@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.IO.Hashing;
 using MessagePack;
 using ReplicatedState.Pages;
 using ReplicatedState.Runtime.Apply;
@@ -22,6 +23,9 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
 
     /// <summary>The encoded events of the last command.</summary>
     public byte[] LastEvents { get; private set; } = [];
+
+    /// <summary>The exception of the last call; null if it threw none.</summary>
+    public Exception? LastException { get; private set; }
 
     private CommandEffects Effects => _context.Effects!;
 
@@ -92,6 +96,17 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
     /// <summary>The hash of the state, including everything that this binary's version has added.</summary>
     public UInt128 ComputeStateHash() => Machine.ComputeStateHash(definition.Manifest.Version);
 
+    /// <summary>The hash of what replicas must agree on besides state and replies: the timers, and the last command's events.</summary>
+    public UInt128 ComputeEffectsHash()
+    {
+        var effects = new ArrayBufferWriter<byte>();
+        var writer = new MessagePackWriter(effects);
+        Timers.Write(ref writer);
+        writer.WriteRaw(LastEvents);
+        writer.Flush();
+        return XxHash128.HashToUInt128(effects.WrittenSpan);
+    }
+
     /// <summary>
     /// The reply for an exception that the machine itself threw. Exceptions about the call's encoding have no reply; the callers don't
     /// catch them.
@@ -100,9 +115,10 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
         ? new RecordedReply(ReplyStatus.Rejected, rejection.RejectionCode, rejection.Message, default)
         : new RecordedReply(ReplyStatus.Failed, exception.GetType().ToString(), null, default);
 
-    private static RecordedReply Reply(Execution execute, ReadOnlyMemory<byte> call)
+    private RecordedReply Reply(Execution execute, ReadOnlyMemory<byte> call)
     {
         var body = new ArrayBufferWriter<byte>();
+        LastException = null;
         try
         {
             var reader = new MessagePackReader(call);
@@ -113,6 +129,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
         }
         catch (Exception e) when (e is not UnknownCommandException and not InvalidCommandException)
         {
+            LastException = e;
             return OfException(e);
         }
     }

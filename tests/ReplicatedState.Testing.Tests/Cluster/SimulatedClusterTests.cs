@@ -76,6 +76,22 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
+    public async Task A_command_that_throws_ends_the_run_unless_the_client_catches_that()
+    {
+        SimulationFailedException failure = await Assert.ThrowsAsync<SimulationFailedException>(() => SimulatedCluster.Of<Purse>()
+            .Clients(1, async (IPurseClient purse, SimulatedCall call) => await purse.MoveAsync(call.Random.OneOf(["a", "typo"]), "a", 1))
+            .RunAsync(1));
+        Assert.IsType<CommandFailedException>(failure.InnerException);
+    }
+
+    [Fact]
+    public async Task A_step_of_a_script_after_the_duration_takes_place()
+    {
+        ClusterRun run = await Coins(Faults.Script(new FaultScript().At(TimeSpan.FromSeconds(30)).PowerCut(1))).RunAsync(1);
+        Assert.Equal(1, run.Faults[NodeLevel.SimulatedFault.PowerCut]);
+    }
+
+    [Fact]
     public async Task A_machine_with_different_replies_on_every_replica_is_found()
     {
         SimulationFailedException failure = await Assert.ThrowsAsync<SimulationFailedException>(() => SimulatedCluster.Of<Inconsistent>()
@@ -139,6 +155,7 @@ public sealed class SimulatedClusterTests
     {
         await Assert.ThrowsAsync<InvalidOperationException>(() => SimulatedCluster.Of<Purse>().RunAsync(1));
         await Assert.ThrowsAsync<InvalidOperationException>(() => Coins(Faults.Script(new FaultScript().Kill(4))).RunAsync(1));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => Coins(Faults.None).Invariant("other", (Alarms _) => false).RunAsync(1));
         Assert.Throws<ArgumentException>(() =>
             SimulatedCluster.Of<Purse>().Clients(1, (IInconsistentClient _, SimulatedCall _) => Task.CompletedTask));
     }

@@ -129,6 +129,23 @@ public sealed class DeterminismProbeTests
         FoundAsync<ProcessHazard, IProcessHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherProcess);
 
     [Fact]
+    public async Task A_query_that_changes_the_state_is_found()
+    {
+        NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>
+            DeterminismProbe.Of<QueryHazard>().RunAsync((IQueryHazardClient machine) => machine.AskAsync().AsTask()));
+        Assert.Matches("^Ask.* changes the state", Assert.Single(found.Differences));
+    }
+
+    [Fact]
+    public async Task A_timer_whose_command_would_halt_the_replicas_is_found()
+    {
+        NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>
+            DeterminismProbe.Of<HaltHazard>().RunAsync((IHaltHazardClient machine) => machine.SetAsync().AsTask()));
+        Assert.Matches("^Ring.* throws System.TimeoutException, which halts a replica", Assert.Single(found.Differences));
+        Assert.IsType<TimeoutException>(found.InnerException);
+    }
+
+    [Fact]
     public async Task Without_extra_processes_the_other_comparisons_still_run()
     {
         DeterminismReport report = await DeterminismProbe.Of<HashHazard>()

@@ -160,3 +160,29 @@ public sealed partial class ProcessHazard
     [Command]
     public int Do(string name, int number) => _sum += Environment.ProcessId;
 }
+
+/// <summary>Counts its queries in the state.</summary>
+[ReplicatedStateMachine("counting")]
+public sealed partial class QueryHazard
+{
+    [State] private int _asked;
+
+    [Command]
+    public void Reset() => _asked = 0;
+
+    [Query]
+    public int Ask() => ++_asked;
+}
+
+/// <summary>Its timer throws an exception that depends on the host.</summary>
+[ReplicatedStateMachine("halting")]
+public sealed partial class HaltHazard
+{
+    [State] private int _set;
+
+    [Command]
+    public void Set(CommandContext context) => context.Schedule(TimeSpan.FromHours(++_set), HaltHazardCommands.Ring());
+
+    [Command]
+    public void Ring() => throw new TimeoutException($"Timer {_set} gave up.");
+}

@@ -1,0 +1,78 @@
+using ReplicatedState.Testing;
+
+namespace ReplicatedState.Runtime.Tests.Evolution;
+
+/// <summary>Replicas compare events and timers too, so a golden file must notice a change of them.</summary>
+public sealed class GoldenEffectsTests
+{
+    private static string Folder => Path.Combine(Path.GetDirectoryName(SourcePath())!, "GoldenReminders");
+
+    [Fact]
+    public async Task Unchanged_events_and_timers_pass()
+    {
+        await GoldenFiles.Of<Reminders>(Folder).KeepAsync("set", (IRemindersClient reminders) => reminders.SetAsync().AsTask());
+        Assert.Single(GoldenFiles.Of<Reminders>(Folder).AssertUnderstood());
+    }
+
+    [Fact]
+    public void A_changed_timer_fails_the_check() => AssertFails(GoldenFiles.Of<LaterReminders>(Folder).AssertUnderstood);
+
+    [Fact]
+    public void A_changed_event_fails_the_check() => AssertFails(GoldenFiles.Of<LouderReminders>(Folder).AssertUnderstood);
+
+    private static void AssertFails(Func<object> check) =>
+        Assert.Contains("other events or set other timers", Assert.Throws<GoldenFileException>(check).Message, StringComparison.Ordinal);
+
+    private static string SourcePath([System.Runtime.CompilerServices.CallerFilePath] string self = "") => self;
+}
+
+[ReplicatedStateMachine("reminders")]
+[Emits<int>(Name = "Set")]
+public sealed partial class Reminders
+{
+    [State] private int _set;
+
+    [Command]
+    public void Set(CommandContext context)
+    {
+        context.Schedule(TimeSpan.FromHours(1), RemindersCommands.Ring());
+        context.Emit(++_set);
+    }
+
+    [Command]
+    public void Ring() => _set--;
+}
+
+[ReplicatedStateMachine("reminders")]
+[Emits<int>(Name = "Set")]
+public sealed partial class LaterReminders
+{
+    [State] private int _set;
+
+    [Command]
+    public void Set(CommandContext context)
+    {
+        context.Schedule(TimeSpan.FromHours(2), LaterRemindersCommands.Ring());
+        context.Emit(++_set);
+    }
+
+    [Command]
+    public void Ring() => _set--;
+}
+
+[ReplicatedStateMachine("reminders")]
+[Emits<int>(Name = "Set")]
+public sealed partial class LouderReminders
+{
+    [State] private int _set;
+
+    [Command]
+    public void Set(CommandContext context)
+    {
+        context.Schedule(TimeSpan.FromHours(1), LouderRemindersCommands.Ring());
+        context.Emit(++_set * 10);
+    }
+
+    [Command]
+    public void Ring() => _set--;
+}
