@@ -32,6 +32,10 @@ internal sealed class IndirectWrites(SourceValues source)
         .Select(static change => new StateWrite(change.Root, change.Operation.Syntax.GetLocation()))
         .Distinct();
 
+    /// <summary>Whether a method changes the object on which it is called.</summary>
+    public bool ChangesItsObject(IMethodSymbol method) =>
+        InputsChangedBy(method.OriginalDefinition).Any(static input => input is ITypeSymbol);
+
     private static bool IsState(ISymbol symbol) => symbol.HasAttribute(KnownNames.StateAttribute);
 
     private static bool IsIgnored(ISymbol member) =>
@@ -60,7 +64,15 @@ internal sealed class IndirectWrites(SourceValues source)
     {
         IMemberReferenceOperation member when StateWrites.IsTarget(member) && !IsIgnored(member.Member) => [member.Instance],
         IArrayElementReferenceOperation element when StateWrites.IsTarget(element) => [element.ArrayReference],
+        IImplicitIndexerReferenceOperation element when StateWrites.IsTarget(element) => [element.Instance],
         IInvocationOperation call when StateWrites.IsMutator(call) => [call.Instance],
+        IInvocationOperation
+        {
+            TargetMethod: { Name: "TryAdd" or "Remove", ContainingType.Name: "CollectionExtensions" }
+                or { Name: "GetValueRefOrAddDefault" or "SetCount", ContainingType.Name: "CollectionsMarshal" }
+                or { Name: "Shuffle", ContainingType.Name: "Random" },
+            Arguments.IsEmpty: false
+        } call when ObjectRoots.IsOfFramework(call.TargetMethod) => [call.Arguments[0].Value],
         IInvocationOperation
         {
             TargetMethod: { Name: "Clear" or "Fill" or "Reverse" or "Sort", ContainingType.SpecialType: SpecialType.System_Array }
@@ -103,7 +115,9 @@ internal sealed class IndirectWrites(SourceValues source)
             IImplicitIndexerReferenceOperation { Argument.Type.Name: "Index" } element => Next(element.Instance, true),
             IConditionalAccessInstanceOperation instance => Next(MachineMembers.Accessed(instance), isElement),
             ILocalReferenceOperation { Local: { } local } when !body.IsAssigned(local) =>
-                body.ValueOf(local) is { } value ? Next(value, isElement) : Next(body.SourceOf(local), true),
+                body.ValueOf(local) is { } value ? Next(value, isElement)
+                : body.SourceOf(local) is IInstanceReferenceOperation ? null // a method of its own may hand out a new object
+                : Next(body.SourceOf(local), true),
             IParameterReferenceOperation { Parameter: { } parameter } when !body.IsAssigned(parameter) => parameter,
             IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => body.Owner.ContainingType,
             IInvocationOperation call when ObjectRoots.ReturnsElement(call.TargetMethod) => Next(UnorderedSources.Source(call), true),

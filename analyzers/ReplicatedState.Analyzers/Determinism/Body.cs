@@ -11,7 +11,7 @@ internal sealed class Body
     private readonly Dictionary<ILocalSymbol, IOperation> _values = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<ILocalSymbol, IOperation> _sources = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<ILocalSymbol, IOperation> _copied = new(SymbolEqualityComparer.Default);
-    private readonly HashSet<ILocalSymbol> _sorted = new(SymbolEqualityComparer.Default);
+    private readonly HashSet<ISymbol> _sorted = new(SymbolEqualityComparer.Default);
     private readonly List<(ILocalSymbol Local, IOperation Assignment)> _copies = [];
     private readonly HashSet<ISymbol> _assigned = new(SymbolEqualityComparer.Default);
 
@@ -70,6 +70,16 @@ internal sealed class Body
     /// <summary>Gives values outside of the body; null if they aren't needed.</summary>
     public SourceValues? Source { get; }
 
+    /// <summary>The parameter for which a caller passes a hash table of the state, if the body is read for that caller.</summary>
+    public IParameterSymbol? UnorderedParameter { get; private set; }
+
+    /// <summary>Through how many calls that table has come.</summary>
+    public int CallDepth { get; private set; }
+
+    /// <summary>This body, as it is when a caller passes a hash table of the state, or passes none.</summary>
+    public Body WithUnordered(IParameterSymbol? parameter, int callDepth) =>
+        new(Owner, Block, Source) { UnorderedParameter = parameter, CallDepth = callDepth };
+
     /// <summary>The value of a variable that is assigned only in its declaration.</summary>
     public IOperation? ValueOf(ILocalSymbol local) => _values.TryGetValue(local, out IOperation? value) ? value : null;
 
@@ -90,7 +100,7 @@ internal sealed class Body
     public IOperation? CopiedInto(ILocalSymbol local) => _copied.TryGetValue(local, out IOperation? source) ? source : null;
 
     /// <summary>Whether the body sorts the collection in a variable.</summary>
-    public bool IsSorted(ILocalSymbol local) => _sorted.Contains(local);
+    public bool IsSorted(ISymbol variable) => _sorted.Contains(variable);
 
     /// <summary>An operation without the conversions and parentheses around it.</summary>
     public static IOperation? Unwrap(IOperation? operation)
@@ -121,8 +131,10 @@ internal sealed class Body
 
     private void NoteSort(IInvocationOperation call)
     {
-        if (call.TargetMethod.Name == "Sort"
-            && Unwrap(call.Instance ?? call.Arguments.FirstOrDefault()?.Value) is ILocalReferenceOperation sorted)
-            _sorted.Add(sorted.Local);
+        IOperation? sorted = call.TargetMethod.Name == "Sort" ? Unwrap(call.Instance ?? call.Arguments.FirstOrDefault()?.Value) : null;
+        if (sorted is ILocalReferenceOperation local)
+            _sorted.Add(local.Local);
+        else if (sorted is IParameterReferenceOperation given)
+            _sorted.Add(given.Parameter);
     }
 }

@@ -71,7 +71,6 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 HashCodes.Inspect(invocation, body, facts);
                 TextHazards.Inspect(invocation, facts);
                 UtcDates.InspectParsing(invocation, facts);
-                UnorderedEnumeration.Inspect(invocation, body, facts);
                 HashedValues.InspectEvent(invocation, body, facts);
                 break;
             case IMethodReferenceOperation reference:
@@ -80,24 +79,10 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             case IObjectCreationOperation creation:
                 if (creation.Constructor is { } constructor)
                     Use(constructor, creation, facts);
-                UnorderedEnumeration.Inspect(creation, body, facts);
                 break;
             case IPropertyReferenceOperation property:
                 UseProperty(property, facts);
-                UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);
                 StaticState.Inspect(property, body, facts);
-                break;
-            case IArrayElementReferenceOperation element:
-                UnorderedAccess.Inspect(element, element.ArrayReference, element.Indices.FirstOrDefault(), body, facts);
-                break;
-            case IImplicitIndexerReferenceOperation element:
-                UnorderedAccess.Inspect(element, element.Instance, element.Argument, body, facts);
-                break;
-            case IIsPatternOperation { Pattern: IListPatternOperation } match:
-                UnorderedAccess.Inspect(match, body, facts);
-                break;
-            case ISimpleAssignmentOperation assignment:
-                UnorderedEnumeration.Inspect(assignment, body, facts);
                 break;
             case IFieldReferenceOperation field:
                 UseField(field, facts);
@@ -121,12 +106,6 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             case IConversionOperation { OperatorMethod: { } conversion }:
                 Use(conversion, operation, facts);
                 break;
-            case ISpreadOperation spread:
-                UnorderedEnumeration.Inspect(spread, body, facts);
-                break;
-            case IForEachLoopOperation loop:
-                UnorderedEnumeration.Inspect(loop, body, facts);
-                break;
             case IInterpolationOperation interpolation:
                 TextHazards.Inspect(interpolation, facts);
                 break;
@@ -147,6 +126,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 break;
         }
 
+        UnorderedEnumeration.Inspect(operation, body, facts);
         SortOrders.Inspect(operation, facts);
         StateWrites.Inspect(operation, body, facts);
         CacheWrites.Inspect(operation, body, facts);

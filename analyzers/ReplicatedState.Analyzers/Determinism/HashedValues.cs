@@ -48,7 +48,7 @@ internal static class HashedValues
             UnorderedEnumeration.Report(value.Syntax, $"the {what} has this order", facts);
         else if (!looksInside || UnorderedSources.IsHashTable(value.Type))
             return;
-        else if (PartsOf(value).FirstOrDefault(part => UnorderedSources.IsHashTable(part.Type) && UnorderedSources.IsUnordered(part, body))
+        else if (PartsOf(value).FirstOrDefault(part => !UnorderedSources.IsCopy(part, body) && UnorderedSources.IsUnordered(part, body))
             is { } table)
             UnorderedEnumeration.Report(table.Syntax, $"the {what} has this order", facts);
         else if (FindRandomOrder(value.Type, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default)) is { } random)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using Microsoft.CodeAnalysis;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -92,11 +93,15 @@ internal sealed class HazardousSymbols
             if (line.StartsWith("RSM", StringComparison.Ordinal))
                 rule = DeterminismRules.ById(line);
             else
-                Add(entries, line, rule!, "");
+                Expand(line).ForEach(id => Add(entries, id, rule!, ""));
         }
 
         return new HazardousSymbols(entries);
     }
+
+    private static List<string> Expand(string line) => line.Split(['{', '}'], 3) is { Length: 3 } parts
+        ? [.. parts[1].Split(',').SelectMany(choice => Expand(parts[0] + choice + parts[2]))]
+        : [line];
 
     private static void Add(Dictionary<string, SymbolEntry> entries, string id, DiagnosticDescriptor rule, string reason)
     {

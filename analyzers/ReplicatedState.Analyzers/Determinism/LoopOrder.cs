@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
 
@@ -13,6 +14,7 @@ internal sealed class LoopOrder
     private readonly HashSet<ISymbol> _own = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _counted = new(SymbolEqualityComparer.Default);
     private readonly Body _body;
+    private readonly ILocalSymbol? _element;
     private bool _accumulates;
     private bool _stopsEarly;
     private string? _reason;
@@ -20,6 +22,7 @@ internal sealed class LoopOrder
     private LoopOrder(ILoopOperation loop, Body body, ISymbol? enumerator)
     {
         _body = body;
+        _element = loop.Locals.FirstOrDefault();
         if (enumerator is not null)
             _own.Add(enumerator);
         foreach (IOperation operation in loop.Descendants())
@@ -79,6 +82,10 @@ internal sealed class LoopOrder
                 when numbered.Value.DescendantsAndSelf().Any(IsCounted):
                 _reason = $"'{numbered.Target.Syntax}' gets a value that depends on the position of the element";
                 break;
+            case IConditionalOperation { Syntax: IfStatementSyntax } choice
+                when choice.Condition.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)) && Chooses(choice):
+                _reason = $"'{choice.Condition.Syntax}' depends on the position of the element";
+                break;
             case IInvocationOperation call:
                 Call(call);
                 break;
@@ -113,6 +120,10 @@ internal sealed class LoopOrder
             !IsOwn(value) && _counted.Contains(SymbolOf(value)!),
         _ => false,
     };
+
+    /// <summary>Whether a branch does something with the element, or skips it.</summary>
+    private bool Chooses(IConditionalOperation choice) => choice.ChildOperations.Skip(1).Any(branch => MentionsOwn(branch)
+        || branch.DescendantsAndSelf().Any(static step => step is IBranchOperation { BranchKind: BranchKind.Continue }));
 
     /// <summary>Whether a reference means the same place for every element, unlike an indexer or a member of what it returns.</summary>
     private static bool IsVariable(IOperation reference) =>
@@ -155,7 +166,8 @@ internal sealed class LoopOrder
             return;
         }
 
-        if (call.Instance is { } instance && (IsOwn(instance) || UnorderedSources.IsKeyed(instance.Type) || IsSortedLater(instance)))
+        if (call.Instance is { } instance
+            && ((IsOwn(instance) && !AddsToLookedUp(call)) || UnorderedSources.IsKeyed(instance.Type) || IsSortedLater(instance)))
         {
             _accumulates |= StateWrites.IsMutator(call) || method.ReturnsVoid;
             return;
@@ -165,11 +177,32 @@ internal sealed class LoopOrder
             || method.ContainingType?.ToMetadataName() == "System.Text.StringBuilder";
         if (inOrder)
             _reason = $"'{method.Name}' keeps this order";
-        else if (method is { ReturnsVoid: true, MethodKind: MethodKind.Ordinary })
+        else if (method.MethodKind is MethodKind.Ordinary or MethodKind.LocalFunction && (method.ReturnsVoid || IsCalledForEffect(call)))
             _reason = $"'{method.Name}' is called in this order";
         else if (StateWrites.IsMutator(call))
             _accumulates = true;
     }
+
+    private static bool IsCalledForEffect(IInvocationOperation call) =>
+        call.Parent is IExpressionStatementOperation && !call.TargetMethod.OriginalDefinition.DeclaringSyntaxReferences.IsEmpty;
+
+    /// <summary>Whether the element is added to a list that a variable of the loop has looked up, as in grouping.</summary>
+    private bool AddsToLookedUp(IInvocationOperation call) =>
+        StateWrites.IsMutator(call)
+        && call.Arguments.Any(MentionsOwn)
+        && Body.Unwrap(call.Instance) is ILocalReferenceOperation { Local: { } list }
+        && (Body.Unwrap(_body.ValueOf(list)) is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
+            ? !IsOwn(indexer) && MayRepeat(indexer.Arguments[0].Value)
+            : _body.SourceOf(list) is { Parent: IInvocationOperation lookup } table
+                && !IsOwn(table)
+                && MayRepeat(lookup.Arguments[0].Value));
+
+    /// <summary>Whether a key may be the same for two elements, unlike the loop's first variable and its Key, Id or Name.</summary>
+    private bool MayRepeat(IOperation key) => Body.Unwrap(key) switch
+    {
+        ILocalReferenceOperation local => !SymbolEqualityComparer.Default.Equals(local.Local, _element),
+        var other => !UnorderedEnumeration.IsUniqueProperty(other),
+    };
 
     /// <summary>
     /// Whether the order of operands has no effect. It has none for sums and products of integers and decimals, and for logical operators.

@@ -16,6 +16,12 @@ internal sealed class SourceValues(Compilation compilation)
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
     private readonly Lazy<HashSet<ISymbol>> _nested = new(() => NestedStateMembers.Of(compilation));
 
+    /// <summary>For a parameter and a depth of calls, why its method depends on the order of the argument; null if it doesn't.</summary>
+    public ConcurrentDictionary<(IParameterSymbol Parameter, int Depth), string?> OrderUses { get; } = new();
+
+    /// <summary>Whether a method changes the object on which it is called.</summary>
+    public ConcurrentDictionary<IMethodSymbol, bool> ChangesItsObject { get; } = new(SymbolEqualityComparer.Default);
+
     /// <summary>Whether a type of objects, or a member of one, is part of a state. The first call parses all machines.</summary>
     public bool IsNestedState(ISymbol symbol) => _nested.Value.Contains(symbol);
 

@@ -62,6 +62,7 @@ internal static class StateWrites
     public static bool IsMutator(IInvocationOperation invocation) =>
         invocation.Instance is { Type: { IsValueType: false } type }
         && Mutators.Contains(invocation.TargetMethod.Name)
+        && invocation.TargetMethod is not { Name: "Reverse", ReturnsVoid: false } // that of a sorted set only enumerates
         && type.ContainingNamespace?.ToDisplayString() is { } space
         && space.StartsWith("System.Collections", StringComparison.Ordinal)
         && space != "System.Collections.Immutable";

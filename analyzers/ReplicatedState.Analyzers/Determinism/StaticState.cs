@@ -1,6 +1,7 @@
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Analyzers.Correctness;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -18,8 +19,10 @@ internal static class StaticState
             return;
         if (field.GetAttributes().Any(static attribute => attribute.AttributeClass?.ToMetadataName() == "System.ThreadStaticAttribute"))
             facts.Add(DeterminismRules.AmbientContext, reference.Syntax);
-        else if (!field.IsReadOnly || IsChanged(reference, body))
+        else if (!field.IsReadOnly)
             facts.Add(DeterminismRules.MutableStatic, reference.Syntax);
+        else
+            InspectChange(reference, body, facts);
     }
 
     public static void Inspect(IPropertyReferenceOperation reference, Body body, BodyFacts facts)
@@ -31,8 +34,10 @@ internal static class StaticState
             || !IsAutomatic(property)
             || property.HasAttribute(KnownNames.DeterministicSafeAttribute))
             return;
-        if (property.SetMethod is not null || IsChanged(reference, body))
+        if (property.SetMethod is not null)
             facts.Add(DeterminismRules.MutableStatic, reference.Syntax);
+        else
+            InspectChange(reference, body, facts);
     }
 
     private static bool IsAutomatic(IPropertySymbol property) =>
@@ -41,11 +46,32 @@ internal static class StaticState
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
     /// <summary>A type's static constructor may fill its tables.</summary>
-    private static bool IsChanged(IMemberReferenceOperation reference, Body body) =>
-        !(body.Owner is IMethodSymbol { MethodKind: MethodKind.StaticConstructor } constructor
+    private static void InspectChange(IMemberReferenceOperation reference, Body body, BodyFacts facts)
+    {
+        if (body.Owner is IMethodSymbol { MethodKind: MethodKind.StaticConstructor } constructor
             && SymbolEqualityComparer.Default.Equals(constructor.ContainingType, reference.Member.ContainingType.OriginalDefinition)
             && !SourceValues.IsInFunction(reference))
-        && IsChanged(reference);
+            return;
+        bool isCertain = IsChanged(reference);
+        if (isCertain || MayBeChanged(reference, body))
+        {
+            facts.Hazards.Add(new Hazard(
+                DeterminismRules.MutableStatic, reference.Syntax.GetLocation(), BodyFacts.Shorten(reference.Syntax), "", isCertain));
+        }
+    }
+
+    /// <summary>A part may be a copy, and a method may only fill a cache.</summary>
+    private static bool MayBeChanged(IOperation part, Body body) => part.Parent switch
+    {
+        IInvocationOperation call when call.Instance == part => StateWrites.IsMutator(call)
+            || (part.Type?.IsReferenceType == true
+                && body.Source is { } source
+                && source.ChangesItsObject.GetOrAdd(call.TargetMethod, method => new IndirectWrites(source).ChangesItsObject(method))),
+        IMemberReferenceOperation member when member.Instance == part => StateWrites.IsTarget(member) || MayBeChanged(member, body),
+        IArrayElementReferenceOperation element when element.ArrayReference == part && !StateWrites.IsSlice(element) =>
+            StateWrites.IsTarget(element) || MayBeChanged(element, body),
+        _ => false,
+    };
 
     private static bool IsChanged(IOperation reference) => reference.Parent switch
     {

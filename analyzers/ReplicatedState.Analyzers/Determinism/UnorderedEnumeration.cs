@@ -20,13 +20,42 @@ internal static class UnorderedEnumeration
         "SkipLast", "SkipWhile", "Aggregate", "AggregateBy", "Index", "Zip", "SequenceEqual", "MinBy", "MaxBy",
     };
 
-    public static void Inspect(IForEachLoopOperation loop, Body body, BodyFacts facts)
+    public static void Inspect(IOperation operation, Body body, BodyFacts facts)
     {
-        if (UnorderedSources.IsUnordered(loop.Collection, body) && LoopOrder.Dependence(loop, body) is { } why)
-            Report(loop.Collection.Syntax, why, facts);
+        switch (operation)
+        {
+            case IForEachLoopOperation loop:
+                if (UnorderedSources.IsUnordered(loop.Collection, body) && LoopOrder.Dependence(loop, body) is { } why)
+                    Report(loop.Collection.Syntax, why, facts);
+                break;
+            case IInvocationOperation call:
+                InspectCall(call, body, facts);
+                break;
+            case IObjectCreationOperation:
+                InspectCopy(operation, body, facts);
+                break;
+            case ISpreadOperation { Parent: ICollectionExpressionOperation collection }:
+                InspectCopy(collection, body, facts);
+                break;
+            case IPropertyReferenceOperation property:
+                UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);
+                break;
+            case IArrayElementReferenceOperation element:
+                UnorderedAccess.Inspect(element, element.ArrayReference, element.Indices.FirstOrDefault(), body, facts);
+                break;
+            case IImplicitIndexerReferenceOperation element:
+                UnorderedAccess.Inspect(element, element.Instance, element.Argument, body, facts);
+                break;
+            case IIsPatternOperation { Pattern: IListPatternOperation } match:
+                UnorderedAccess.Inspect(match, body, facts);
+                break;
+            case ISimpleAssignmentOperation assignment:
+                InspectAssignment(assignment, body, facts);
+                break;
+        }
     }
 
-    public static void Inspect(IInvocationOperation call, Body body, BodyFacts facts)
+    private static void InspectCall(IInvocationOperation call, Body body, BodyFacts facts)
     {
         IMethodSymbol method = call.TargetMethod;
         if (UnorderedSources.IsLinq(method))
@@ -37,10 +66,19 @@ internal static class UnorderedEnumeration
                 Report(source.Syntax, $"{method.Name} depends on the order", facts);
             else if (method.Name is "Sum" or "Average" && IsInexact(method))
                 Report(UnorderedSources.Source(call)!.Syntax, "a sum of floating-point numbers depends on the order", facts);
-            else if (method.Name is "OrderBy" or "OrderByDescending" && HasTies(call))
+            else if (method.Name is "OrderBy" or "OrderByDescending" && HasTies(call) && !HasCallersKey(call, body))
                 Report(UnorderedSources.Source(call)!.Syntax, "elements with equal sort keys keep this order", facts);
+            else if (call.Arguments.Skip(1).Select(FunctionOf).Any(static function => function is not null && Draws(function)))
+                Report(source.Syntax, $"the function of {method.Name} takes another value from the context for each element", facts);
             else if (method.Name is "ToArray" or "ToList")
                 InspectCopy(call, body, facts);
+        }
+        else if (method.Name == "Sort" && call.Arguments.Select(FunctionOf).LastOrDefault() is { } comparison)
+        {
+            if (Body.Unwrap(UnorderedSources.Source(call)) is ILocalReferenceOperation sorted
+                && UnorderedSources.IsUnordered(body.ValueOf(sorted.Local), body)
+                && !ComparesUniqueKeys(comparison))
+                Report(sorted.Syntax, "the order of elements with equal sort keys depends on this one", facts);
         }
         else if (method.ContainingType?.SpecialType == SpecialType.System_String && method.Name is "Join" or "Concat"
             || method.Name == "AppendJoin"
@@ -58,19 +96,33 @@ internal static class UnorderedEnumeration
         else
         {
             UnorderedAccess.Inspect(call, body, facts);
+            UnorderedArguments.Inspect(call, body, facts);
         }
     }
 
-    public static void Inspect(IObjectCreationOperation creation, Body body, BodyFacts facts) => InspectCopy(creation, body, facts);
+    private static IAnonymousFunctionOperation? FunctionOf(IArgumentOperation? argument) =>
+        (Body.Unwrap(argument?.Value) as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation;
 
-    public static void Inspect(ISpreadOperation spread, Body body, BodyFacts facts)
+    private static bool Draws(IAnonymousFunctionOperation function) => function.Descendants().Any(static operation => operation switch
     {
-        if (spread.Parent is ICollectionExpressionOperation collection)
-            InspectCopy(collection, body, facts);
-    }
+        IInvocationOperation call => call.TargetMethod.ContainingType?.ToMetadataName() == KnownNames.CommandContext,
+        _ => operation is IPropertyReferenceOperation { Property: { Name: "Random", ContainingType.Name: "CommandContext" } },
+    });
+
+    /// <summary>Whether a comparison uses the elements as a whole, or a property that <see cref="HasTies"/> takes for unique.</summary>
+    private static bool ComparesUniqueKeys(IAnonymousFunctionOperation comparison) =>
+        comparison.Descendants().Any(operation => operation switch
+        {
+            IParameterReferenceOperation { Parent: not IMemberReferenceOperation } element =>
+                SymbolEqualityComparer.Default.Equals(element.Parameter.ContainingSymbol, comparison.Symbol),
+            _ => IsUniqueProperty(operation),
+        });
+
+    public static bool IsUniqueProperty(IOperation? key) =>
+        key is IMemberReferenceOperation { Member.Name: "Key" or "Id" or "Name", Instance: not null };
 
     /// <summary>Checks whether a variable with a copy is assigned to the state.</summary>
-    public static void Inspect(ISimpleAssignmentOperation assignment, Body body, BodyFacts facts)
+    private static void InspectAssignment(ISimpleAssignmentOperation assignment, Body body, BodyFacts facts)
     {
         if (Body.Unwrap(assignment.Value) is ILocalReferenceOperation value
             && !UnorderedSources.IsKeyed(value.Type)
@@ -107,9 +159,8 @@ internal static class UnorderedEnumeration
     private static bool IsQueryResult(ISymbol owner) => owner.HasAttribute(KnownNames.QueryAttribute);
 
     /// <summary>Whether the function of a LINQ method gets the index of each element too.</summary>
-    private static bool IsNumbered(IInvocationOperation call) => (Body.Unwrap(
-        call.Arguments.FirstOrDefault(static argument => argument.Parameter?.Ordinal == 1)?.Value) as IDelegateCreationOperation)?.Target
-        is IAnonymousFunctionOperation { Symbol.Parameters.Length: 2 };
+    private static bool IsNumbered(IInvocationOperation call) =>
+        FunctionOf(call.Arguments.FirstOrDefault(static argument => argument.Parameter?.Ordinal == 1)) is { Symbol.Parameters.Length: 2 };
 
     private static bool IsSequence(ITypeSymbol? type) =>
         type is not null
@@ -145,6 +196,9 @@ internal static class UnorderedEnumeration
         return true;
     }
 
+    private static bool HasCallersKey(IInvocationOperation sort, Body body) =>
+        body.CallDepth > 0 && sort.Arguments.Skip(1).Any(static argument => Body.Unwrap(argument.Value) is IParameterReferenceOperation);
+
     private static IInvocationOperation? Next(IOperation sort) =>
         sort.Parent is IArgumentOperation { Parent: IInvocationOperation { TargetMethod.Name: "ThenBy" or "ThenByDescending" } then }
             ? then
@@ -152,11 +206,9 @@ internal static class UnorderedEnumeration
 
     private static bool IsUniqueKey(IInvocationOperation sort)
     {
-        IOperation? selector = sort.Arguments.FirstOrDefault(static argument => argument.Parameter?.Ordinal == 1)?.Value;
-        IAnonymousFunctionOperation? lambda = (selector as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation;
+        IAnonymousFunctionOperation? lambda = FunctionOf(sort.Arguments.FirstOrDefault(static given => given.Parameter?.Ordinal == 1));
         IOperation? key = Body.Unwrap((lambda?.Body.Operations.FirstOrDefault() as IReturnOperation)?.ReturnedValue);
-        return key is IParameterReferenceOperation
-            or IPropertyReferenceOperation { Property.Name: "Key" or "Id" or "Name", Instance: not null };
+        return key is IParameterReferenceOperation || IsUniqueProperty(key);
     }
 
     public static void Report(SyntaxNode place, string why, BodyFacts facts) =>

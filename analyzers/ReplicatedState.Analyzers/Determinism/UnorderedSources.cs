@@ -34,6 +34,9 @@ internal static class UnorderedSources
             or IMemberReferenceOperation { Member: { Name: "Empty", IsStatic: true } }
             || depth > 16)
             return false;
+        if (operation is IParameterReferenceOperation { Parameter: { } parameter }
+            && SymbolEqualityComparer.Default.Equals(parameter, body.UnorderedParameter))
+            return !body.IsAssigned(parameter) && !body.IsSorted(parameter);
         if (IsHashTable(operation.Type))
             return EnumeratesByHashCode(operation.Type!) || HasOtherHistory(operation, body, depth);
         return operation switch
@@ -57,7 +60,7 @@ internal static class UnorderedSources
                 .Any(returned => IsUnordered(returned.Value, returned.Body, depth + 6)) == true,
             IObjectCreationOperation { Arguments.Length: 1 } copy when IsOrderedCopy(copy.Type) =>
                 IsUnordered(copy.Arguments[0].Value, body, depth + 1),
-            ICollectionExpressionOperation collection =>
+            ICollectionExpressionOperation collection when !IsSorted(collection.Type) =>
                 collection.Elements.OfType<ISpreadOperation>().Any(spread => IsUnordered(spread.Operand, body, depth + 1)),
             _ => false,
         };

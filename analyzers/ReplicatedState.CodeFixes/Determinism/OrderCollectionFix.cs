@@ -6,6 +6,7 @@ using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
+using Microsoft.CodeAnalysis.Operations;
 
 namespace ReplicatedState.CodeFixes.Determinism;
 
@@ -20,6 +21,10 @@ public sealed class OrderCollectionFix : SyntaxFix
 
     internal override IEnumerable<Rewrite> Rewrites(Finding finding)
     {
+        // A method that takes the hash table as a class would not take the other collection.
+        if (finding.Model.GetOperation(finding.Node) is { } used
+            && (used as IArgumentOperation ?? used.Parent as IArgumentOperation)?.Parameter?.Type.TypeKind == TypeKind.Class)
+            yield break;
         foreach (ISymbol member in finding.Node.DescendantNodesAndSelf()
             .OfType<SimpleNameSyntax>()
             .Select(name => finding.Model.GetSymbolInfo(name).Symbol)

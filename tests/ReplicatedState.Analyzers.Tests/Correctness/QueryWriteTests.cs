@@ -71,6 +71,10 @@ public sealed class QueryWriteTests
         + ".Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) .Check(true) "
         + ".Check(true) .Check(true) .Check(true) .Check(true);")]
     [InlineData("[State] private int[] _all = []; [Query] public void Median() { var last = _all[^9..]; Array.Sort(last); last[0] = 0; }")]
+    [InlineData("[State] private SortedSet<int> _scores = []; [Query] public int[] Top() => [.. _scores.Reverse().Take(10)];")]
+    [InlineData(
+        "[Transient] private readonly System.Threading.Lock _gate = new(); [Query] public long Reads() { lock (_gate) return "
+        + "_reads; }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 
     [Theory]
@@ -84,6 +88,10 @@ public sealed class QueryWriteTests
         + "_items[name][^1];")]
     [InlineData("[State] private int[] _samples = []; [Query] public void Median() => ⟦Array.Sort(_samples)⟧;")]
     [InlineData("[State] private Item[] _all = []; [Query] public void Read() => ⟦_all[1..][0].Touch()⟧;")]
+    [InlineData("[State] private SortedDictionary<int, int> _sorted = []; [Query] public bool Read() => ⟦_sorted.TryAdd(1, 0)⟧;")]
+    [InlineData("[State] private SortedDictionary<int, int> _sorted = []; [Query] public bool Read() => ⟦_sorted.Remove(1, out _)⟧;")]
+    [InlineData("[State] private List<int> _list = []; [Query] public int Read() => ⟦_list[^1]⟧++;")]
+    [InlineData("[State] private int[] _all = []; [Query] public void Read() => ⟦Random.Shared.Shuffle(_all)⟧;")]
     public async Task A_change_through_a_method_or_a_search_is_a_warning(string members)
     {
         await Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");

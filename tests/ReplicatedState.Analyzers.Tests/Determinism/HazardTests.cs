@@ -32,6 +32,7 @@ public sealed class HazardTests
     [InlineData("RSM1003", "[Command] public void Do() { ⟦Parallel.For(0, 3, static i => { })⟧; }")]
     [InlineData("RSM1004", "[Command] public string? Do() => ⟦Environment.GetEnvironmentVariable(\"X\")⟧;")]
     [InlineData("RSM1004", "[Command] public string Do() => ⟦Environment.MachineName⟧;")]
+    [InlineData("RSM1002", "[Command] public int Do(int[] cards) => ⟦cards.Shuffle()⟧.First();")]
     [InlineData("RSM1005", "[Command] public void Do() { ⟦File.Delete(\"x\")⟧; }")]
     [InlineData("RSM1005", "[Command] public void Do() { ⟦Console.WriteLine()⟧; }")]
     [InlineData("RSM1005", "[Command] public void Do() { using var http = ⟦new System.Net.Http.HttpClient()⟧; }")]
@@ -39,6 +40,11 @@ public sealed class HazardTests
     [InlineData("RSM1006", "private static readonly List<int> s_seen = []; [Command] public void Do() { ⟦s_seen⟧.Add(1); }")]
     [InlineData("RSM1006", "[Command] public void Do() { ⟦Limits⟧[0] = 1; }")]
     [InlineData("RSM1006", "public static int Next { get; set; } [Command] public int Do() => ⟦Next⟧;")]
+    [InlineData("RSM1006", "static readonly List<int>[] ByKind = [[]]; [Command] public void Do() => ⟦ByKind⟧[0].Add(1);")]
+    [InlineData(
+        "RSM1006",
+        "class Source { int _n; public int Next() => ++_n; } static readonly Source Ids = new(); [Command] public int Do() => "
+        + "⟦Ids⟧.Next();")]
     [InlineData("RSM1007", "[Command] public int Do(string name) => ⟦name.GetHashCode()⟧ % 16;")]
     [InlineData("RSM1007", "[Command] public int Do(int a, int b) => ⟦HashCode.Combine(a, b)⟧;")]
     [InlineData("RSM1008", "[Command] public string? Do() => ⟦_set⟧.FirstOrDefault();")]
@@ -86,6 +92,8 @@ public sealed class HazardTests
     [InlineData("RSM1010", "[Command] public string Do(DateTime day) => ⟦string.Format(\"{0}\", day)⟧;")]
     [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦Math.Pow(x, 1.5)⟧;")]
     [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦Math.Exp(x)⟧;")]
+    [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦double.Pow(x, 1.5)⟧;")]
+    [InlineData("RSM1011", "[Command] public float Do(float x) => ⟦float.SinPi(x)⟧ + float.Sqrt(x);")]
     [InlineData("RSM1012", "[Command] public DateTime Do(DateTime day) => ⟦day.ToLocalTime()⟧;")]
     [InlineData("RSM1012", "[Command] public DateTime Do(DateTime day) => ⟦TimeZoneInfo.ConvertTimeBySystemTimeZoneId(day, \"UTC\")⟧;")]
     [InlineData(
