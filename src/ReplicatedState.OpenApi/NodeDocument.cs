@@ -15,7 +15,7 @@ namespace ReplicatedState.OpenApi;
 internal sealed class NodeDocument
 {
     private const string Schemas = "#/components/schemas/";
-    private readonly JsonSchemas _schemas = new(Schemas);
+    private readonly JsonSchemas _schemas;
     private readonly HashSet<(string Method, string Path)> _mapped;
     private readonly IReadOnlyList<MachineRegistration> _machines;
     private readonly string _prefix;
@@ -23,8 +23,14 @@ internal sealed class NodeDocument
     private readonly Utf8JsonWriter _json;
 
     private NodeDocument(
-        IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, bool needsKey, Utf8JsonWriter json)
+        IReadOnlyList<Endpoint> endpoints,
+        IReadOnlyList<MachineRegistration> machines,
+        string prefix,
+        bool needsKey,
+        string[] takenNames,
+        Utf8JsonWriter json)
     {
+        _schemas = new JsonSchemas(Schemas) { TakenNames = takenNames };
         _mapped = [.. endpoints.OfType<RouteEndpoint>().SelectMany(static endpoint =>
             (endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? [])
                 .Select(method => (method.ToLowerInvariant(), "/" + endpoint.RoutePattern.RawText?.Trim('/'))))];
@@ -35,11 +41,12 @@ internal sealed class NodeDocument
     }
 
     /// <summary>Describes those of the node's routes that are mapped.</summary>
-    public static string Write(IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, bool needsKey)
+    public static string Write(
+        IReadOnlyList<Endpoint> endpoints, IReadOnlyList<MachineRegistration> machines, string prefix, bool needsKey, string[] takenNames)
     {
         var text = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(text))
-            new NodeDocument(endpoints, machines, prefix, needsKey, json).Write();
+            new NodeDocument(endpoints, machines, prefix, needsKey, takenNames, json).Write();
         return Encoding.UTF8.GetString(text.WrittenSpan);
     }
 
@@ -123,7 +130,17 @@ internal sealed class NodeDocument
 
     private void WriteSchemaOf(Type result)
     {
-        JsonNode root = StatusJson.Readable.GetTypeInfo(result)!.GetJsonSchemaAsNode(new() { TreatNullObliviousAsNonNullable = true });
+        JsonNode root = StatusJson.Readable.GetTypeInfo(result)!.GetJsonSchemaAsNode(new()
+        {
+            TreatNullObliviousAsNonNullable = true,
+            TransformSchemaNode = static (context, schema) =>
+            {
+                Type type = Nullable.GetUnderlyingType(context.TypeInfo.Type) ?? context.TypeInfo.Type;
+                if (schema is JsonObject && (type == typeof(long) || type == typeof(ulong)))
+                    schema["format"] = type == typeof(long) ? "int64" : "uint64";
+                return schema;
+            },
+        });
         Inline(root)!.WriteTo(_json);
 
         // The exporter refers to a repeated type by its place in the schema, which isn't its place in the document.
@@ -226,12 +243,9 @@ internal sealed class NodeDocument
         _json.WriteEndObject();
         if (calls[0].IsCommand)
         {
-            foreach ((string name, string type) in ((string, string)[])[("message", "string"), ("index", "integer"), ("term", "integer")])
-            {
-                _json.WriteStartObject(name);
-                _json.WriteString("type", type);
-                _json.WriteEndObject();
-            }
+            WriteRaw("message", """{"type":"string"}""");
+            WriteRaw("index", """{"type":"integer","format":"uint64"}""");
+            WriteRaw("term", """{"type":"integer","format":"uint64"}""");
         }
 
         _json.WriteEndObject();

@@ -12,6 +12,9 @@ public sealed class JsonSchemas(string location)
     private readonly Dictionary<JsonType, string> _names = [];
     private readonly List<(string Name, JsonType Type, JsonType[] Types)> _definitions = [];
 
+    /// <summary>The names of the document's other definitions. A type with such a name gets a number behind it.</summary>
+    public IReadOnlyCollection<string> TakenNames { get; init; } = [];
+
     /// <summary>Writes the schema of an object with the call's arguments.</summary>
     public void WriteArguments(JsonCall call, Utf8JsonWriter json)
     {
@@ -97,7 +100,7 @@ public sealed class JsonSchemas(string location)
         string plain = string.Concat(
             described.Select(static letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '_' ? letter : '_'));
         string name = plain;
-        for (int i = 2; _names.ContainsValue(name); i++)
+        for (int i = 2; _names.ContainsValue(name) || TakenNames.Contains(name); i++)
             name = $"{plain}_{i}";
         _names.Add(type, name);
         _definitions.Add((name, type, types));

@@ -1,6 +1,9 @@
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Http.Metadata;
 
 namespace ReplicatedState.AspNetCore.Calls;
 
@@ -29,18 +32,20 @@ internal sealed class CallBody : IDisposable
     /// <summary>The arguments; undefined if there are none.</summary>
     public JsonElement Payload { get; }
 
-    /// <summary>Reads a body of at most <paramref name="bytesMax"/> bytes.</summary>
+    /// <summary>Reads a body of at most <paramref name="bytesMax"/> bytes, or fewer if the route has a limit.</summary>
     /// <exception cref="PayloadTooLargeException">The body is larger.</exception>
     /// <exception cref="InvalidCommandException">The body isn't a JSON object, or has unknown or repeated members.</exception>
-    public static async Task<CallBody> ReadAsync(HttpContext context, int bytesMax)
+    public static async Task<CallBody> ReadAsync(HttpContext context, int bytesMax, bool isCommand)
     {
-        Limit(context, bytesMax);
+        long? ofRoute = context.GetEndpoint()?.Metadata.GetMetadata<IRequestSizeLimitMetadata>()?.MaxRequestBodySize;
+        (long Bytes, string Name) limit = ofRoute < bytesMax ? (ofRoute.Value, "the route") : (bytesMax, "transport.max_message_size");
+        Limit(context, limit);
         JsonDocument? document = null;
         try
         {
             document = await JsonDocument.ParseAsync(
                 context.Request.Body, new JsonDocumentOptions { MaxDepth = DepthMax }, context.RequestAborted).ConfigureAwait(false);
-            CallBody body = Of(document);
+            CallBody body = Of(document, isCommand);
             document = null;
             return body;
         }
@@ -56,7 +61,7 @@ internal sealed class CallBody : IDisposable
         }
         catch (BadHttpRequestException error) when (error.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
-            throw TooLarge(bytesMax, error);
+            throw TooLarge(limit, error);
         }
         finally
         {
@@ -68,24 +73,27 @@ internal sealed class CallBody : IDisposable
     public void Dispose() => _document.Dispose();
 
     /// <summary>Also sets the server's own limit, for bodies without a Content-Length.</summary>
-    private static void Limit(HttpContext context, int bytesMax)
+    private static void Limit(HttpContext context, (long Bytes, string Name) limit)
     {
-        if (context.Request.ContentLength > bytesMax)
-            throw TooLarge(bytesMax);
+        if (context.Request.ContentLength > limit.Bytes)
+            throw TooLarge(limit);
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } feature)
-            feature.MaxRequestBodySize = bytesMax;
+            feature.MaxRequestBodySize = limit.Bytes;
     }
 
-    private static PayloadTooLargeException TooLarge(int bytesMax, Exception? error = null) =>
-        new($"The body is larger than {bytesMax} bytes, which is what transport.max_message_size allows.", error);
+    private static PayloadTooLargeException TooLarge((long Bytes, string Name) limit, Exception? error = null) =>
+        new($"The body is larger than {limit.Bytes} bytes, which is what {limit.Name} allows.", error);
 
-    private static CallBody Of(JsonDocument document)
+    private static CallBody Of(JsonDocument document, bool isCommand)
     {
         JsonElement root = document.RootElement;
         if (root.ValueKind != JsonValueKind.Object)
             throw new InvalidCommandException(
                 $"The body is {Describe(root.ValueKind)}, and must be an object: {{\"type\": …, \"payload\": {{…}}}}.");
-        if (!root.TryGetProperty(TypeName, out JsonElement type))
+
+        // Without a payload beside it, "Type" is an argument of the default query.
+        if (!root.TryGetProperty(TypeName, out JsonElement type)
+            && !(TryFind(root, TypeName, out type) && (isCommand || TryFind(root, PayloadName, out _))))
             return new CallBody(document, null, root);
         if (type.ValueKind != JsonValueKind.String)
             throw new InvalidCommandException($"'{TypeName}' is {Describe(type.ValueKind)}, and must be the name of a command or query.");
@@ -94,11 +102,11 @@ internal sealed class CallBody : IDisposable
         int payloads = 0;
         foreach (JsonProperty member in root.EnumerateObject())
         {
-            if (member.NameEquals(TypeName))
+            if (HasName(member, TypeName))
             {
                 types++;
             }
-            else if (member.NameEquals(PayloadName))
+            else if (HasName(member, PayloadName))
             {
                 payload = member.Value;
                 payloads++;
@@ -115,6 +123,22 @@ internal sealed class CallBody : IDisposable
             throw new InvalidCommandException($"The body has '{(types > 1 ? TypeName : PayloadName)}' twice.");
         return new CallBody(document, type.GetString(), payload);
     }
+
+    private static bool TryFind(JsonElement root, string name, out JsonElement value)
+    {
+        foreach (JsonProperty member in root.EnumerateObject())
+        {
+            value = member.Value;
+            if (HasName(member, name))
+                return true;
+        }
+
+        value = default;
+        return false;
+    }
+
+    private static bool HasName(JsonProperty member, string name) =>
+        member.NameEquals(name) || Ascii.EqualsIgnoreCase(JsonMarshal.GetRawUtf8PropertyName(member), name);
 
     private static string Shorten(string name) => name.Length <= 64 ? name : name[..64] + "…";
 

@@ -12,13 +12,16 @@ internal static class CallHeaders
 
     /// <summary>Returns the value of a header; null if the request has none.</summary>
     /// <exception cref="InvalidCommandException">The header has several values.</exception>
-    public static string? Header(this HttpRequest request, string name) => Single(request.Headers[name], $"The header {name}");
+    public static string? Header(this HttpRequest request, string name) =>
+        request.Headers[name] is { Count: <= 1 } value ? value : throw Repeated($"The header {name}", request.Headers[name]);
 
     /// <summary>Returns the value of a URL parameter; null if the URL has none.</summary>
     /// <exception cref="InvalidCommandException">The parameter has several values.</exception>
     public static string? Parameter(this HttpRequest request, string name) =>
-        Single(request.Query[name], $"The parameter '{name}' of the address");
+        request.Query[name] is { Count: <= 1 } value
+            ? value
+            : throw Repeated($"The parameter '{name}' of the address", request.Query[name]);
 
-    private static string? Single(StringValues values, string what) =>
-        values.Count <= 1 ? values : throw new InvalidCommandException($"{what} is given {values.Count} times; only one is allowed.");
+    private static InvalidCommandException Repeated(string what, StringValues values) =>
+        new($"{what} is given {values.Count} times; only one is allowed.");
 }

@@ -19,19 +19,20 @@ internal sealed class CallService(
 {
     private const string JsonType = "application/json; charset=utf-8";
 
+    private int BytesMax => configuration.Options.Transport.MaxMessageSize;
+
     /// <summary>Handles <c>POST …/apply</c>.</summary>
-    public Task ApplyAsync(HttpContext context) => GuardAsync(context, mayChange: true, machine => ApplyAsync(context, machine));
+    public Task ApplyAsync(HttpContext context) => GuardAsync(context, mayChange: true);
 
     /// <summary>Handles <c>POST …/read</c>.</summary>
-    public Task ReadAsync(HttpContext context) => GuardAsync(context, mayChange: false, machine => ReadAsync(context, machine));
+    public Task ReadAsync(HttpContext context) => GuardAsync(context, mayChange: false);
 
-    private async Task ApplyAsync(HttpContext context, MachineRegistration machine)
+    private async Task ApplyAsync(HttpContext context, MachineRegistration machine, IStateMachineChannel session)
     {
-        IStateMachineChannel session = SessionOf(context, machine);
         IStateMachineChannel channel = WithKey(session, context.Request.Header(CallHeaders.IdempotencyKey));
         JsonCall call;
         RequestBuffer request;
-        using (CallBody body = await CallBody.ReadAsync(context, configuration.Options.Transport.MaxMessageSize).ConfigureAwait(false))
+        using (CallBody body = await CallBody.ReadAsync(context, BytesMax, isCommand: true).ConfigureAwait(false))
         {
             call = machine.Definition.Json.Command(
                 body.Type ?? throw new InvalidCommandException("The body has no 'type', which names the command."));
@@ -39,7 +40,7 @@ internal sealed class CallService(
         }
 
         using ReplyBuffer reply = await channel.CommandAsync(request, context.RequestAborted).ConfigureAwait(false);
-        var answer = new ArrayBufferWriter<byte>(256);
+        using RequestBuffer answer = RequestBuffer.Rent();
         using (var json = new Utf8JsonWriter(answer, JsonAnswer.Options))
         {
             json.WriteStartObject();
@@ -52,16 +53,15 @@ internal sealed class CallService(
         }
 
         WriteSession(context, channel);
-        await JsonAnswer.WriteAsync(context, JsonType, answer.WrittenMemory).ConfigureAwait(false);
+        await JsonAnswer.WriteAsync(context, JsonType, answer.Written).ConfigureAwait(false);
     }
 
-    private async Task ReadAsync(HttpContext context, MachineRegistration machine)
+    private async Task ReadAsync(HttpContext context, MachineRegistration machine, IStateMachineChannel channel)
     {
-        IStateMachineChannel channel = SessionOf(context, machine);
         JsonCall call;
         RequestBuffer request;
         ReadConsistency consistency;
-        using (CallBody body = await CallBody.ReadAsync(context, configuration.Options.Transport.MaxMessageSize).ConfigureAwait(false))
+        using (CallBody body = await CallBody.ReadAsync(context, BytesMax, isCommand: false).ConfigureAwait(false))
         {
             call = machine.Definition.Json.Query(body.Type);
             consistency = CallConsistency.Of(context.Request, call.DefaultConsistency);
@@ -76,7 +76,7 @@ internal sealed class CallService(
         }
 
         using ReplyBuffer reply = await channel.QueryAsync(request, consistency, context.RequestAborted).ConfigureAwait(false);
-        var answer = new ArrayBufferWriter<byte>(256);
+        using RequestBuffer answer = RequestBuffer.Rent();
         using (var json = new Utf8JsonWriter(answer, JsonAnswer.Options))
         {
             json.WriteStartObject();
@@ -86,13 +86,14 @@ internal sealed class CallService(
         }
 
         WriteSession(context, channel);
-        await JsonAnswer.WriteAsync(context, JsonType, answer.WrittenMemory).ConfigureAwait(false);
+        await JsonAnswer.WriteAsync(context, JsonType, answer.Written).ConfigureAwait(false);
     }
 
     /// <summary>Finds the machine and runs the call. Writes problem details if the call fails.</summary>
-    private async Task GuardAsync(HttpContext context, bool mayChange, Func<MachineRegistration, Task> answer)
+    private async Task GuardAsync(HttpContext context, bool mayChange)
     {
         MachineRegistration? machine = null;
+        IStateMachineChannel? session = null;
         try
         {
             if (!context.Request.HasJsonContentType())
@@ -105,10 +106,14 @@ internal sealed class CallService(
             }
 
             machine = machines.Find(context.Request.Parameter("machine"));
-            await answer(machine).ConfigureAwait(false);
+            session = SessionOf(context, machine);
+            await (mayChange ? ApplyAsync(context, machine, session) : ReadAsync(context, machine, session)).ConfigureAwait(false);
         }
         catch (ConsensusException error)
         {
+            // A rejection has seen the state, and a refused token starts the session anew.
+            if (session is not null)
+                WriteSession(context, session);
             await CallProblem.WriteAsync(
                 context, error, error.IsRetryable || error.IsAmbiguous ? LeaderOf(machine) : default).ConfigureAwait(false);
         }

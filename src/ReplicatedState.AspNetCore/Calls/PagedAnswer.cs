@@ -39,6 +39,9 @@ internal static class PagedAnswer
                     json.WriteEndArray();
                     json.WriteEndObject();
                 }
+
+                // Kestrel would flush the rest by itself, but middleware that replaces the body doesn't.
+                await context.Response.BodyWriter.FlushAsync(context.RequestAborted).ConfigureAwait(false);
             }
             catch (ConsensusException)
             {

@@ -43,6 +43,40 @@ public sealed class OpenApiTests
     }
 
     [Fact]
+    public async Task A_type_of_the_application_keeps_its_schema_if_a_machine_has_one_of_the_same_name()
+    {
+        await using ShopNode node = await StartAsync(static app =>
+        {
+            app.MapReplicatedStateCalls();
+            app.MapGet("/sale", static () => new Sale("winter"));
+        });
+        JsonNode document = JsonNode.Parse((await DocumentAsync(node)).GetRawText())!;
+
+        Assert.NotNull(document["components"]!["schemas"]!["Sale"]!["properties"]!["season"]);
+        Assert.Equal("int64", (string?)document["components"]!["schemas"]!["Sale_2"]!["properties"]!["left"]!["format"]);
+        Assert.Contains("schemas/Sale_2", document["paths"]!["/consensus/apply"]!.ToJsonString(), StringComparison.Ordinal);
+        Assert.Contains("\"format\":\"uint64\"", document["paths"]!["/consensus/status"]!.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Each_case_of_a_union_requires_its_label()
+    {
+        await using ShopNode node = await ShopNode.StartAsync(
+            static machines => machines.AddStateMachine<Till>(),
+            static app =>
+            {
+                app.MapReplicatedStateCalls();
+                app.MapOpenApi();
+            },
+            static builder => builder.Services.AddOpenApi(static options => options.AddReplicatedState()));
+        JsonNode document = JsonNode.Parse((await DocumentAsync(node)).GetRawText())!;
+
+        JsonNode cash = document["components"]!["schemas"]!["IPayment"]!["anyOf"]![0]!;
+        Assert.Equal("#/components/schemas/Cash", (string?)cash["allOf"]![0]!["$ref"]);
+        Assert.Equal(("$type", "Cash"), ((string?)cash["required"]![0], (string?)cash["properties"]!["$type"]!["enum"]![0]));
+    }
+
+    [Fact]
     public async Task Routes_that_are_not_mapped_are_not_described()
     {
         await using ShopNode node = await StartAsync(static _ => { });
@@ -86,4 +120,23 @@ public sealed class OpenApiTests
         Assert.True(answer.IsSuccessStatusCode, text);
         return JsonDocument.Parse(text).RootElement;
     }
+
+    private sealed record Sale(string Season);
+}
+
+[MessagePack.Union(0, typeof(Cash))]
+public interface IPayment
+{
+    decimal Amount { get; }
+}
+
+public sealed record Cash(decimal Amount) : IPayment;
+
+[ReplicatedStateMachine("till")]
+public sealed partial class Till
+{
+    [State] private decimal _sum;
+
+    [Command]
+    public void Pay(IPayment payment) => _sum += payment.Amount;
 }

@@ -57,6 +57,46 @@ public sealed class CallRouteTests
     }
 
     [Fact]
+    public async Task A_paged_result_is_complete_behind_middleware_that_replaces_the_body()
+    {
+        await using ShopNode node = await ShopNode.StartAsync(static builder => builder.AddStateMachine<Shop>(), static app =>
+        {
+            app.Use(static (context, next) =>
+            {
+                context.Response.Body = new BufferedStream(context.Response.Body, 1);
+                return next(context);
+            });
+            app.MapReplicatedStateCalls();
+        });
+        await node.ApplyAsync("""{"type": "Receive", "payload": {"article": "ink", "count": 5}}""");
+
+        Assert.Equal("""{"result":["ink"]}""", (await node.ReadAsync("""{"type": "Names"}""")).Text);
+    }
+
+    [Fact]
+    public async Task A_stricter_size_limit_of_the_routes_holds()
+    {
+        await using ShopNode node = await ShopNode.StartAsync(
+            static builder => builder.AddStateMachine<Shop>(),
+            static app => app.MapReplicatedStateCalls().WithMetadata(new Microsoft.AspNetCore.Mvc.RequestSizeLimitAttribute(100)));
+
+        Assert.Equal(HttpStatusCode.OK, (await node.ReadAsync(Read.PadRight(100))).Status);
+        Answer refused = await node.ReadAsync(Read.PadRight(101));
+        Assert.Equal("The body is larger than 100 bytes, which is what the route allows.", refused["detail"].GetString());
+    }
+
+    [Fact]
+    public async Task Type_and_payload_may_have_any_letter_case()
+    {
+        await using ShopNode node = await ShopNode.StartAsync();
+
+        await node.ApplyAsync("""{"Type": "Receive", "Payload": {"Article": "ink", "Count": 5}}""");
+
+        Assert.Equal("""{"result":5}""", (await node.ReadAsync("""{"Type": "Stock", "PAYLOAD": {"article": "ink"}}""")).Text);
+        Assert.Equal("The body has 'type' twice.", (await node.ApplyAsync("""{"type": "Break", "Type": "Fill"}"""))["detail"].GetString());
+    }
+
+    [Fact]
     public async Task The_peer_port_answers_no_HTTP_call()
     {
         await using ShopNode node = await ShopNode.StartAsync();

@@ -117,6 +117,22 @@ public sealed class CallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_rejection_continues_the_session_and_a_refused_token_starts_it_anew()
+    {
+        Answer received = await _node.ApplyAsync("""{"type": "Receive", "payload": {"article": "ink", "count": 5}}""");
+        SessionToken seen = SessionToken.Parse(received.Session!);
+
+        Answer rejected = await _node.ApplyAsync("""{"type": "Sell", "payload": {"article": "ink", "count": 6}}""");
+        Answer refused = await ReadAsync((seen with { Index = seen.Index + 1_000_000 }).ToString());
+
+        Assert.True(SessionToken.Parse(rejected.Session!).Index > seen.Index);
+        Assert.Equal((HttpStatusCode.BadRequest, HttpStatusCode.OK), (refused.Status, (await ReadAsync(refused.Session!)).Status));
+
+        Task<Answer> ReadAsync(string token) =>
+            _node.ReadAsync("""{"article": "ink"}""", "?consistency=session", ("X-Session-Token", token));
+    }
+
+    [Fact]
     public async Task A_paged_result_is_returned_as_one_array()
     {
         await _node.ApplyAsync("""{"type": "Fill", "payload": {"count": 3000, "letters": 900}}""");

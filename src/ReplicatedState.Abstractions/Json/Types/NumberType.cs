@@ -29,6 +29,19 @@ internal sealed class NumberType<T>(
     internal override void WriteSchema(Utf8JsonWriter json, JsonSchemas schemas, JsonType[] types)
     {
         json.WriteString("type", (style & NumberStyles.AllowDecimalPoint) == 0 ? "integer" : "number");
+
+        // Without a format, generators of clients choose int and double.
+        string? width = default(T) switch
+        {
+            uint or long => "int64",
+            ulong => "uint64",
+            decimal => "decimal",
+            float => "float",
+            double => "double",
+            _ => null,
+        };
+        if (width is not null)
+            json.WriteString("format", width);
         json.WriteString("description", expected);
     }
 
@@ -56,10 +69,13 @@ internal sealed class NumberType<T>(
     internal override void Decode(ref MessagePackReader reader, Utf8JsonWriter json, JsonScope scope)
     {
         T value = read(ref reader);
-        if (T.IsFinite(value))
-            json.WriteRawValue(Format(value), skipInputValidation: true);
-        else
+        Span<byte> digits = stackalloc byte[48];
+        if (!T.IsFinite(value))
             json.WriteStringValue(Format(value));
+        else if (format is null && value.TryFormat(digits, out int length, default, CultureInfo.InvariantCulture))
+            json.WriteRawValue(digits[..length], skipInputValidation: true);
+        else
+            json.WriteRawValue(Format(value), skipInputValidation: true);
     }
 
     public override string DecodeText(ref MessagePackReader reader) => Format(read(ref reader));

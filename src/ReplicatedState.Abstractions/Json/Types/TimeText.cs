@@ -16,14 +16,14 @@ internal static class TimeText
     public static bool TryParse(string text, out DateTimeOffset value)
     {
         string zoned = text.EndsWith('Z') ? text[..^1] + "+00:00" : text;
-        return DateTimeOffset.TryParseExact(zoned, Moments, CultureInfo.InvariantCulture, DateTimeStyles.None, out value);
+        return DateTimeOffset.TryParseExact(InTicks(zoned), Moments, CultureInfo.InvariantCulture, DateTimeStyles.None, out value);
     }
 
     public static string Format(DateTimeOffset value) => value.ToString("yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz", CultureInfo.InvariantCulture);
 
     public static bool TryParse(string text, out DateTime value)
     {
-        if (DateTime.TryParseExact(text, Unzoned, CultureInfo.InvariantCulture, DateTimeStyles.None, out value))
+        if (DateTime.TryParseExact(InTicks(text), Unzoned, CultureInfo.InvariantCulture, DateTimeStyles.None, out value))
             return true;
         bool isMoment = TryParse(text, out DateTimeOffset moment);
         value = moment.UtcDateTime;
@@ -43,7 +43,7 @@ internal static class TimeText
     public static string Format(DateOnly value) => value.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     public static bool TryParse(string text, out TimeOnly value) =>
-        TimeOnly.TryParseExact(text, TimesOfDay, CultureInfo.InvariantCulture, DateTimeStyles.None, out value);
+        TimeOnly.TryParseExact(InTicks(text), TimesOfDay, CultureInfo.InvariantCulture, DateTimeStyles.None, out value);
 
     public static string Format(TimeOnly value) => value.ToString("HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture);
 
@@ -52,4 +52,11 @@ internal static class TimeText
 
     public static string Format(TimeSpan value) => value.ToString("c", CultureInfo.InvariantCulture);
 
+    /// <summary>Cuts a fraction of a second to the seven digits that .NET has. Go and Java send nine.</summary>
+    private static string InTicks(string text)
+    {
+        int first = text.IndexOf('.', StringComparison.Ordinal) + 1;
+        int digits = text.AsSpan(first).IndexOfAnyExceptInRange('0', '9') is >= 0 and int end ? end : text.Length - first;
+        return first > 0 && digits > 7 ? text.Remove(first + 7, digits - 7) : text;
+    }
 }

@@ -13,9 +13,9 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
 {
     private const string Discriminator = "$type";
     private const string Content = "$value";
+    private readonly string[] _labels = [.. cases.Select(one => LabelOf(one, cases))];
 
-    internal override string Expected { get; } =
-        $"an object, {name}, with \"{Discriminator}\", one of {string.Join(", ", cases.Select(one => LabelOf(one, cases)))}";
+    internal override string Expected => field ??= $"an object, {name}, with \"{Discriminator}\", one of {string.Join(", ", _labels)}";
 
     internal override string SchemaName => name;
 
@@ -23,8 +23,8 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
     {
         json.WriteString("description", Expected);
         json.WriteStartArray("anyOf");
-        foreach ((_, _, JsonTypeUse use) in cases)
-            schemas.Write(use, types, json);
+        for (int i = 0; i < cases.Length; i++)
+            WriteCase(json, schemas, types, cases[i].Use, _labels[i]);
         json.WriteEndArray();
     }
 
@@ -37,7 +37,7 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
         (int number, JsonTypeUse use) = found;
         writer.WriteArrayHeader(2);
         writer.Write(number);
-        if (IsInline(use, scope) is { } members)
+        if (IsInline(scope[use]) is { } members)
             members.Encode(json, ref writer, scope, besides: Discriminator);
         else
             EncodeContent(json, use, ref writer, scope);
@@ -58,8 +58,8 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
             throw ValueFormat.UnknownCase(number, name);
         JsonScope.Begin(json, isArray: false);
         json.WritePropertyName(Discriminator);
-        json.WriteRawValue(LabelOf(cases[index], cases), skipInputValidation: true);
-        if (IsInline(cases[index].Use, scope) is { } members)
+        json.WriteRawValue(_labels[index], skipInputValidation: true);
+        if (IsInline(scope[cases[index].Use]) is { } members)
         {
             members.DecodeMembers(ref reader, json, scope);
         }
@@ -76,8 +76,37 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
     /// Returns the object type of a case to which the discriminator can be added. Null for other cases, such as one with a user-defined
     /// formatter.
     /// </summary>
-    private static ObjectType? IsInline(JsonTypeUse use, JsonScope scope) =>
-        scope[use] is ObjectType type && !type.Has(Discriminator) ? type : null;
+    private static ObjectType? IsInline(JsonType type) => type is ObjectType members && !members.Has(Discriminator) ? members : null;
+
+    private static void WriteCase(Utf8JsonWriter json, JsonSchemas schemas, JsonType[] types, JsonTypeUse use, string label)
+    {
+        bool isInline = IsInline(types[use.Type]) is not null;
+        json.WriteStartObject();
+        json.WriteString("type", "object");
+        if (isInline)
+        {
+            json.WriteStartArray("allOf");
+            schemas.Write(use with { IsNullable = false }, types, json);
+            json.WriteEndArray();
+        }
+
+        json.WriteStartObject("properties");
+        json.WritePropertyName(Discriminator);
+        json.WriteRawValue($$"""{"type":"{{(label[0] == '"' ? "string" : "integer")}}","enum":[{{label}}]}""");
+        if (!isInline)
+        {
+            json.WritePropertyName(Content);
+            schemas.Write(use, types, json);
+        }
+
+        json.WriteEndObject();
+        json.WriteStartArray("required");
+        json.WriteStringValue(Discriminator);
+        if (!isInline)
+            json.WriteStringValue(Content);
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
 
     private static void EncodeContent(JsonElement json, JsonTypeUse use, ref MessagePackWriter writer, JsonScope scope)
     {
