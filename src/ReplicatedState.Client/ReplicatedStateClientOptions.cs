@@ -106,6 +106,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>Whether <see cref="Connect"/> adds TLS with a node's certificates.</summary>
     internal bool ConnectsByTls { get; set; }
 
+    /// <summary>Told why changed certificate files can't be used.</summary>
+    internal Action<string>? OnUnusableFiles { get; set; }
+
     /// <summary>How long a connection is used.</summary>
     internal TimeSpan ConnectionMaxAge =>
         Security.UsesTls || Tls is not null || ConnectsByTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;

@@ -31,15 +31,26 @@ internal static class ConfigurationLayers
     }
 
     private static void Collect(
-        IConfigurationProvider provider, string path, IReadOnlyList<string> segments, string origin, List<ConfiguredValue> into)
+        IConfigurationProvider provider, string path, string[] segments, string origin, List<ConfiguredValue> into)
     {
         // In environment variables and JSON, an empty value means "not set".
-        if (provider.TryGet(path, out string? text) && !string.IsNullOrWhiteSpace(text) && segments.Count > 0)
+        if (provider.TryGet(path, out string? text) && !string.IsNullOrWhiteSpace(text) && segments.Length > 0)
             into.Add(new ConfiguredValue(segments, text, (provider as ConsensusFileProvider)?.PlaceOf(path) ?? origin));
-        // A key may be written with its sections, as the manual does. The dots in a caller's name are part of it.
-        bool isName = segments is [_, var last] && KeyName.Normalize(last) == "users";
         foreach (string child in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase))
-            Collect(provider, ConfigurationPath.Combine(path, child), [.. segments, .. isName ? [child] : child.Split('.')], origin, into);
+        {
+            string childPath = ConfigurationPath.Combine(path, child);
+            Collect(provider, childPath, Extend(segments, child, isLast: !provider.GetChildKeys([], childPath).Any()), origin, into);
+        }
+    }
+
+    /// <summary>A key may be written with its sections, as the manual does. The dots in a caller's name are part of it.</summary>
+    private static string[] Extend(string[] segments, string child, bool isLast)
+    {
+        string[] all = [.. segments, .. child.Split('.')];
+        int first = Math.Max(2, segments.Length), end = isLast ? all.Length - 1 : all.Length;
+        return end > first && KeyName.Normalize(all[1]) == "users"
+            ? [.. all[..first], string.Join('.', all[first..end]), .. all[end..]]
+            : all;
     }
 
     private static List<ConfiguredValue> ReadMerged(IConfiguration configuration)

@@ -12,7 +12,7 @@ internal static class UserReader
             || KeyName.Normalize(value.Segments[0]) != Section[0]
             || KeyName.Normalize(value.Segments[1]) != Section[1])
             return false;
-        if (value.Segments.Count != 4)
+        if (value.Segments.Count < 4)
         {
             report.Refuse(
                 $"'{value.WrittenPath}' is no caller: write admin_api.users.NAME.role and admin_api.users.NAME.api_key "
@@ -20,11 +20,12 @@ internal static class UserReader
             return true;
         }
 
-        string name = value.Segments[2];
+        // The configuration takes each colon for the end of a section, also in a subject such as system:serviceaccount:shop:billing.
+        string name = string.Join(':', value.Segments.Skip(2).SkipLast(1));
         UserEntry? user = into.AdminApi.Users.FirstOrDefault(known => known.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
         if (user is null)
             into.AdminApi.Users.Add(user = new UserEntry { Name = name });
-        switch (KeyName.Normalize(value.Segments[3]))
+        switch (KeyName.Normalize(value.Segments[^1]))
         {
             case "role":
                 user.Role = value.Text.Trim();

@@ -2,6 +2,7 @@ using System.Security.Claims;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Primitives;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Runtime.Node;
@@ -11,11 +12,14 @@ namespace ReplicatedState.AspNetCore.Security;
 /// <summary>
 /// Recognises callers, over HTTP and over gRPC, by an API key, a token, a certificate, or the application's own authentication.
 /// </summary>
-internal sealed class CallerAuthentication(NodeConfiguration configuration, LiveOptions live, NodeSecurity security, ReplicatedNode node)
+internal sealed class CallerAuthentication(
+    NodeConfiguration configuration, LiveOptions live, NodeSecurity security, ReplicatedNode node, ILogger<CallerAuthentication> logger)
 {
     private const string KeyHeader = "X-API-Key";
     private const string Bearer = "Bearer ";
-    private readonly TokenValidator? _tokens = TokenValidator.Of(configuration.Options.AdminApi);
+    private readonly TokenValidator? _tokens =
+        configuration.Options.AdminApi.AcceptsTokens ? new TokenValidator(configuration.Options.AdminApi, logger) : null;
+
     private KnownKeys? _keys;
 
     /// <summary>Whether callers must identify themselves.</summary>

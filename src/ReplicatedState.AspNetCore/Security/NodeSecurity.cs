@@ -42,6 +42,10 @@ internal sealed partial class NodeSecurity : IPeerSecurity
             problem => LogNotReloaded(logger, problem),
             certificates => NameProblemOf(certificates) ?? (Certificates is null ? null : RenewalProblemOf(certificates)));
         _tls = new TlsConnector(Certificates, _options.SkipVerify, checksHost: !_options.EnableMtls);
+
+        // During a roll-out nobody refuses the node yet, so nothing else would show this before the last step.
+        if (_options.EnableMtls && RenewalProblemOf(Certificates.Current) is { } flaw)
+            LogFlawed(logger, flaw);
     }
 
     /// <summary>The certificates; null without TLS.</summary>
@@ -143,7 +147,11 @@ internal sealed partial class NodeSecurity : IPeerSecurity
             return null;
         using var presented = new X509Chain();
         presented.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
-        string? problem = CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: true, null);
+
+        // New connections wait meanwhile. A download changes the verdict only with ca_file and without mutual TLS.
+        TimeSpan download = TimeSpan.FromSeconds(_options.EnableMtls || certificates.Authorities is null ? 0 : 2);
+        string? problem = CertificateCheck.ProblemOf(
+            own.TargetCertificate, presented, certificates.Authorities, isServer: true, host: null, download);
         if (_options.EnableMtls)
             problem ??= CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: false, null);
         // Without ca_file, callers may trust an authority that this computer doesn't.
@@ -174,4 +182,7 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         "The changed certificate files can't be used, so the node keeps the certificates from before: {Problem} "
         + "It tries again at each new connection.")]
     private static partial void LogNotReloaded(ILogger logger, string problem);
+
+    [LoggerMessage(144, LogLevel.Warning, "The node's certificate has a flaw. {Problem}")]
+    private static partial void LogFlawed(ILogger logger, string problem);
 }

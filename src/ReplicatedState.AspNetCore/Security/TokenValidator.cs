@@ -1,69 +1,85 @@
-using System.Security.Claims;
-using System.Security.Cryptography;
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Protocols;
-using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
 using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Security;
 
-/// <summary>Validates tokens (JWT) by the keys of their issuer, or by a key in a file.</summary>
-internal sealed class TokenValidator
+/// <summary>Validates tokens (JWT) by the keys of their issuer, or by those in a file.</summary>
+internal sealed partial class TokenValidator
 {
+    private const string Refusal = "This node knows the credential neither as an API key nor as a token:";
     private readonly JsonWebTokenHandler _handler = new() { MapInboundClaims = false };
     private readonly TokenValidationParameters _parameters;
+    private readonly TokenIssuer? _issuer;
     private readonly string _roleClaim;
 
-    private TokenValidator(TokenValidationParameters parameters, string roleClaim) => (_parameters, _roleClaim) = (parameters, roleClaim);
-
-    /// <summary>Creates the validator for the configuration; null if no tokens are accepted.</summary>
     /// <exception cref="InvalidConfigurationException">The key file is missing or unusable.</exception>
-    public static TokenValidator? Of(AdminApiSection section)
+    public TokenValidator(AdminApiSection section, ILogger logger)
     {
-        if (!section.AcceptsTokens)
-            return null;
-        var parameters = new TokenValidationParameters
+        _roleClaim = section.JwtRoleClaim;
+        _issuer = section.JwtAuthority.Length > 0 ? new TokenIssuer(section.JwtAuthority) : null;
+        _parameters = new TokenValidationParameters
         {
             ValidAudience = section.JwtAudience,
-            ValidateIssuer = section.JwtAuthority.Length > 0,
+            ValidateIssuer = _issuer is not null,
+            ConfigurationManager = _issuer?.Documents,
             RequireSignedTokens = true,
             RequireExpirationTime = true,
             ClockSkew = TimeSpan.FromMinutes(1),
         };
-        if (section.JwtAuthority.Length > 0)
-        {
-            // The issuer's name and keys come from its document, which is read again when a key is unknown.
-            string address = $"{section.JwtAuthority.TrimEnd('/')}/.well-known/openid-configuration";
-            parameters.ConfigurationManager = new ConfigurationManager<OpenIdConnectConfiguration>(
-                address,
-                new OpenIdConnectConfigurationRetriever(),
-                new HttpDocumentRetriever { RequireHttps = !new Uri(address).IsLoopback });
-        }
-        else
-        {
-            parameters.IssuerSigningKey = ReadKey(section.JwtKeyFile);
-        }
-
-        return new TokenValidator(parameters, section.JwtRoleClaim);
+        if (_issuer is not null)
+            return;
+        string path = section.JwtKeyFile;
+        var keys = new ReloadedFiles<SecurityKey[]>(
+            [path], () => TokenKeyFile.Read(path), TimeProvider.System, problem => LogNotReloaded(logger, problem));
+        _parameters.IssuerSigningKeyResolver = (_, _, _, _) => keys.Current;
     }
 
     /// <summary>Returns the subject and role of a token, or why it isn't accepted.</summary>
     public async Task<(string? Subject, AccessRole Role, string Problem)> ValidateAsync(string token)
     {
+        BaseConfiguration? document = null;
+        if (_issuer is not null && _handler.CanReadToken(token))
+        {
+            (document, string problem) = await _issuer.FetchAsync().ConfigureAwait(false);
+            if (document is null)
+                return (null, AccessRole.None, $"This node can't read the keys for tokens from admin_api.jwt_authority: {problem}");
+        }
+
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, _parameters).ConfigureAwait(false);
+        if (document is not null
+            && result.Exception is SecurityTokenSignatureKeyNotFoundException
+            && _handler.ReadJsonWebToken(token).Issuer == document.Issuer)
+        {
+            await _issuer!.WaitForRefreshAsync(document).ConfigureAwait(false);
+            result = await _handler.ValidateTokenAsync(token, _parameters).ConfigureAwait(false);
+        }
+
         if (!result.IsValid)
-            return (
-                null, AccessRole.None, $"This node knows the credential neither as an API key nor as a token: {Explain(result.Exception)}");
-        ClaimsIdentity identity = result.ClaimsIdentity;
-        string? subject = identity.FindFirst("sub")?.Value;
-        if (string.IsNullOrEmpty(subject))
-            return (null, AccessRole.None, "The token names no subject (sub).");
-        AccessRole role = identity.FindAll(_roleClaim)
-            .Select(static claim => CallerAuthentication.RoleNamed(claim.Value))
-            .DefaultIfEmpty(AccessRole.None)
-            .Max();
-        return (subject, role, "");
+            return (null, AccessRole.None, $"{Refusal} {Explain(result.Exception)}");
+        string? subject = result.ClaimsIdentity.FindFirst("sub")?.Value;
+        return string.IsNullOrEmpty(subject)
+            ? (null, AccessRole.None, "The token names no subject (sub).")
+            : (subject, RolesOf(result).Select(CallerAuthentication.RoleNamed).DefaultIfEmpty(AccessRole.None).Max(), "");
+    }
+
+    /// <summary>A claim's name may contain dots. If there is no such claim, they separate nested ones.</summary>
+    private IEnumerable<string> RolesOf(TokenValidationResult result)
+    {
+        string[] roles = [.. result.ClaimsIdentity.FindAll(_roleClaim).Select(static claim => claim.Value)];
+        if (roles.Length > 0
+            || _roleClaim.Split('.') is not [string outer, _, ..] path
+            || !((JsonWebToken)result.SecurityToken).TryGetPayloadValue(outer, out JsonElement value))
+            return roles;
+        foreach (string name in path.Skip(1))
+        {
+            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value))
+                return [];
+        }
+
+        return value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Select(static role => role.ToString()) : [value.ToString()];
     }
 
     private static string Explain(Exception error) => error switch
@@ -77,29 +93,6 @@ internal sealed class TokenValidator
         _ => $"it isn't valid ({error.GetType().Name}).",
     };
 
-    private static SecurityKey ReadKey(string path)
-    {
-        try
-        {
-            string pem = PemFile.Read(path);
-            try
-            {
-                var rsa = RSA.Create();
-                rsa.ImportFromPem(pem);
-                return new RsaSecurityKey(rsa);
-            }
-            catch (Exception e) when (e is CryptographicException or ArgumentException)
-            {
-                var curve = ECDsa.Create();
-                curve.ImportFromPem(pem);
-                return new ECDsaSecurityKey(curve);
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
-        {
-            throw new InvalidConfigurationException(
-                $"{path} (admin_api.jwt_key_file) can't be used: {e.Message.TrimEnd('.')}. It must be a public key in PEM, RSA or ECDSA.",
-                e);
-        }
-    }
+    [LoggerMessage(145, LogLevel.Warning, "The node keeps the keys for tokens from before: {Problem}")]
+    private static partial void LogNotReloaded(ILogger logger, string problem);
 }

@@ -28,8 +28,14 @@ internal static class CertificateCheck
     /// <param name="authorities">The trusted authorities; null for those that the computer trusts.</param>
     /// <param name="isServer">Whether the other end is the server.</param>
     /// <param name="host">The host name or address for which the certificate must be; null if its names are checked elsewhere.</param>
+    /// <param name="downloadTimeout">How long the missing issuers of a server's certificate are downloaded; null for the default.</param>
     public static string? ProblemOf(
-        X509Certificate2? certificate, X509Chain? presented, X509Certificate2Collection? authorities, bool isServer, string? host)
+        X509Certificate2? certificate,
+        X509Chain? presented,
+        X509Certificate2Collection? authorities,
+        bool isServer,
+        string? host,
+        TimeSpan? downloadTimeout = null)
     {
         if (certificate is null)
             return "it presents no certificate";
@@ -37,7 +43,9 @@ internal static class CertificateCheck
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.ApplicationPolicy.Add(isServer ? ServerUsage : ClientUsage);
         // Otherwise anyone who reaches the port could make the node fetch a URL, and block a thread meanwhile.
-        chain.ChainPolicy.DisableCertificateDownloads = !isServer;
+        chain.ChainPolicy.DisableCertificateDownloads = !isServer || downloadTimeout == TimeSpan.Zero;
+        if (downloadTimeout is { } timeout)
+            chain.ChainPolicy.UrlRetrievalTimeout = timeout;
         if (presented is not null)
             chain.ChainPolicy.ExtraStore.AddRange(presented.ChainPolicy.ExtraStore);
         if (authorities is not null)

@@ -16,7 +16,10 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
 {
     /// <summary>Creates the connector for a client's options; null without TLS.</summary>
     public static TlsConnector? Of(ReplicatedStateClientOptions options) => options.Security is { UsesTls: true } security
-        ? new TlsConnector(new CertificateStore(security.Files, options.TimeProvider), security.SkipVerify, checksHost: true)
+        ? new TlsConnector(
+            new CertificateStore(security.Files, options.TimeProvider, problem => options.OnUnusableFiles?.Invoke(problem)),
+            security.SkipVerify,
+            checksHost: true)
         : null;
 
     /// <summary>Encrypts a connection.</summary>

@@ -27,6 +27,18 @@ public sealed class YamlFileTests
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("system:serviceaccount:shop:billing", "admin_api: { users: { 'NAME': { role: operator } } }")]
+    [InlineData("spiffe://example.org/billing", "admin_api: { users: { 'NAME': { role: operator } } }")]
+    [InlineData("ada@example.com", "admin_api.users.NAME.role: operator")]
+    [InlineData("ada@example.com", "admin_api.users.NAME: { role: operator }")]
+    public void A_callers_name_may_contain_colons_and_dots(string name, string yaml)
+    {
+        UserEntry user = Assert.Single(
+            Read($"consensus:\n  {yaml.Replace("NAME", name, StringComparison.Ordinal)}\n").Options.AdminApi.Users);
+        Assert.Equal((name, "operator"), (user.Name, user.Role));
+    }
+
     [Fact]
     public void An_unindented_key_that_could_be_the_applications_gets_a_warning() => Assert.Contains(
         "storage.path stands outside of the section 'consensus', so the node ignores it (in test.yaml, line 6)",

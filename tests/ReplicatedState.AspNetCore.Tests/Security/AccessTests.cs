@@ -153,6 +153,71 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
     }
 
     [Fact]
+    public async Task An_issuer_that_is_away_is_named_as_the_cause_and_its_next_key_works_at_once()
+    {
+        using var key = RSA.Create(2048);
+        using var next = RSA.Create(2048);
+        string authority = $"http://127.0.0.1:{Integration.Nodes.Ports.Take()}";
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
+        {
+            Protect(name, consensus);
+            (consensus.AdminApi.JwtAuthority, consensus.AdminApi.JwtAudience) = (authority, "ledger");
+        });
+
+        Assert.Contains("can't read the keys for tokens", (await ReadAsync(key)).Body, StringComparison.Ordinal);
+        await using (WebApplication issuer = await IssuerAsync(authority, key))
+            Assert.Equal(HttpStatusCode.OK, (await ReadAsync(key)).Status);
+        await using (WebApplication issuer = await IssuerAsync(authority, next))
+            Assert.Equal(HttpStatusCode.OK, (await ReadAsync(next)).Status);
+
+        Task<(HttpStatusCode Status, string Body)> ReadAsync(RSA signer) =>
+            PostAsync(cluster, 0, "read", "Authorization", $"Bearer {Token(signer, authority, "ledger", "viewer")}");
+    }
+
+    [Fact]
+    public async Task The_file_of_keys_may_change_and_hold_several_and_the_role_may_be_nested()
+    {
+        using var key = RSA.Create(2048);
+        using var next = RSA.Create(2048);
+        string file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, key.ExportSubjectPublicKeyInfoPem());
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
+        {
+            Protect(name, consensus);
+            (consensus.AdminApi.JwtKeyFile, consensus.AdminApi.JwtAudience) = (file, "ledger");
+            consensus.AdminApi.JwtRoleClaim = "realm_access.roles";
+        });
+        Assert.Equal((true, false), (await IsAcceptedAsync(key), await IsAcceptedAsync(next)));
+
+        await File.AppendAllTextAsync(file, "\n" + next.ExportSubjectPublicKeyInfoPem());
+        await Integration.Eventually.HoldsAsync("the next key", () => IsAcceptedAsync(next), () => "");
+        Assert.True(await IsAcceptedAsync(key));
+
+        await File.WriteAllTextAsync(file, next.ExportSubjectPublicKeyInfoPem());
+        await Integration.Eventually.HoldsAsync("the end of the first key", async () => !await IsAcceptedAsync(key), () => "");
+        File.Delete(file);
+
+        async Task<bool> IsAcceptedAsync(RSA signer)
+        {
+            var access = new Dictionary<string, object> { ["roles"] = (string[])["offline_access", "viewer"] };
+            string token = Token(signer, "issuer", "ledger", access, claim: "realm_access");
+            return (await PostAsync(cluster, 0, "read", "Authorization", $"Bearer {token}")).Status == HttpStatusCode.OK;
+        }
+    }
+
+    [Fact]
+    public async Task A_certificate_that_only_servers_may_use_is_reported_during_the_rollout()
+    {
+        using var authority = new TestAuthority();
+        await using SecureCluster cluster = await StartAsync(1, (name, consensus) =>
+        {
+            (consensus.Security.EnableMtls, consensus.Security.Rollout, consensus.Security.CaFile) = (true, true, authority.CaFile);
+            consensus.Security.CertFile = authority.Issue("node.pem", [name], isForServersOnly: true);
+        });
+        await cluster.WarnedAsync("may not be used by a client");
+    }
+
+    [Fact]
     public async Task Nodes_with_different_tokens_refuse_each_other()
     {
         await using SecureCluster cluster = await StartAsync(
@@ -163,11 +228,11 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
         Assert.All((int[])[0, 1], node => Assert.DoesNotContain(cluster.StatusOf(node).Groups, static group => !group.Leader.IsNone));
     }
 
-    private static string Token(RSA key, string issuer, string audience, string? role)
+    private static string Token(RSA key, string issuer, string audience, object? role, string claim = "role")
     {
         var claims = new Dictionary<string, object> { ["sub"] = "ada" };
         if (role is not null)
-            claims["role"] = role;
+            claims[claim] = role;
         return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
         {
             Issuer = issuer,

@@ -63,6 +63,22 @@ public sealed class CertificateFileTests : IDisposable
         Assert.NotEqual(before, store.Current.Own!.TargetCertificate.SerialNumber);
     }
 
+    [SkippableFact]
+    public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "Links need a privilege.");
+        string root = Path.GetDirectoryName(_authority.Issue("node.pem", ["n1"]))!;
+        File.CreateSymbolicLink(Path.Combine(Directory.CreateDirectory(Path.Combine(root, "live/x")).FullName, "cert"), "../../node.pem");
+        Directory.CreateSymbolicLink(Path.Combine(root, "tls"), "live/x");
+        var time = new FakeTimeProvider();
+        var store = new CertificateStore(new CertificateFiles(Path.Combine(root, "tls/cert"), "", "", ""), time);
+
+        File.SetLastWriteTimeUtc(_authority.Issue("node.pem", ["renewed"]), DateTime.UtcNow.AddSeconds(5));
+        time.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.Equal("CN=renewed", store.Current.Own!.TargetCertificate.Subject);
+    }
+
     [Fact]
     public void A_node_refuses_a_certificate_that_is_for_another_node_or_missing()
     {

@@ -1,0 +1,63 @@
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+
+namespace ReplicatedState.AspNetCore.Security;
+
+/// <summary>The name and keys of the issuer of tokens, from its OpenID document. Safe for concurrent use.</summary>
+internal sealed class TokenIssuer
+{
+    private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private readonly Lock _gate = new();
+    private Task? _refresh;
+    private long _refreshedAt;
+
+    public TokenIssuer(string authority)
+    {
+        string address = $"{authority.TrimEnd('/')}/.well-known/openid-configuration";
+        Documents = new ConfigurationManager<OpenIdConnectConfiguration>(
+            address, new OpenIdConnectConfigurationRetriever(), new HttpDocumentRetriever { RequireHttps = !new Uri(address).IsLoopback });
+    }
+
+    public BaseConfigurationManager Documents { get; }
+
+    /// <summary>Returns the document, or why there is none. The library would hide that, and validate tokens without keys.</summary>
+    public async ValueTask<(BaseConfiguration? Document, string Problem)> FetchAsync()
+    {
+        using var timeout = new CancellationTokenSource(FetchTimeout, TimeProvider.System);
+        try
+        {
+            // The library cancels only the wait for another caller's fetch.
+            return (await Documents.GetBaseConfigurationAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false), "");
+        }
+        catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)
+        {
+            return (null, timeout.IsCancellationRequested ? "It didn't answer in time." : e.GetBaseException().Message);
+        }
+    }
+
+    /// <summary>
+    /// After an unknown key, the library reads the document again in the background, at most once in its interval. This waits for that.
+    /// </summary>
+    public Task WaitForRefreshAsync(BaseConfiguration before)
+    {
+        lock (_gate)
+        {
+            if (_refresh is null || TimeProvider.System.GetElapsedTime(_refreshedAt) > Documents.RefreshInterval)
+                (_refreshedAt, _refresh) = (TimeProvider.System.GetTimestamp(), PollAsync(before));
+            return _refresh;
+        }
+    }
+
+    private async Task PollAsync(BaseConfiguration before)
+    {
+        for (TimeSpan waited = TimeSpan.Zero; waited < RefreshTimeout; waited += PollInterval)
+        {
+            if ((await FetchAsync().ConfigureAwait(false)).Document != before)
+                return;
+            await Task.Delay(PollInterval, TimeProvider.System).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+namespace ReplicatedState.Client;
+
+/// <summary>
+/// Provides the content of some files, and reads them again after they changed. So certificates and keys can be renewed while the process
+/// runs. Safe for concurrent use.
+/// </summary>
+internal class ReloadedFiles<T>
+{
+    private readonly TimeSpan _checkInterval = TimeSpan.FromSeconds(1);
+    private readonly Lock _gate = new();
+    private readonly string[] _paths;
+    private readonly Func<T> _read;
+    private readonly TimeProvider _time;
+    private readonly Action<string>? _onProblem;
+    private T _current;
+    private DateTime[] _changed;
+    private long _checkedAt;
+    private string? _problem;
+
+    /// <param name="paths">The files, which are read at once. Empty names: none.</param>
+    /// <param name="read">Reads them, or throws <see cref="InvalidConfigurationException"/>.</param>
+    /// <param name="time">The clock.</param>
+    /// <param name="onProblem">Called with a message if changed files can't be used. The content from before stays in use.</param>
+    /// <exception cref="InvalidConfigurationException">A file is missing or unusable.</exception>
+    public ReloadedFiles(string[] paths, Func<T> read, TimeProvider time, Action<string>? onProblem)
+    {
+        (_paths, _read, _time, _onProblem) = (paths, read, time, onProblem);
+        _changed = Array.ConvertAll(paths, PemFile.LastChangeOf);
+        _current = read();
+        _checkedAt = time.GetTimestamp();
+    }
+
+    /// <summary>The latest content that could be used.</summary>
+    public T Current
+    {
+        get
+        {
+            lock (_gate)
+            {
+                if (_time.GetElapsedTime(_checkedAt) >= _checkInterval)
+                {
+                    Refresh();
+                    _checkedAt = _time.GetTimestamp();
+                }
+
+                return _current;
+            }
+        }
+    }
+
+    private void Refresh()
+    {
+        try
+        {
+            DateTime[] changed = Array.ConvertAll(_paths, PemFile.LastChangeOf);
+            if (changed.SequenceEqual(_changed) && _problem is null)
+                return;
+            _current = _read();
+            _changed = changed;
+            _problem = null;
+        }
+        catch (Exception e) when (e is InvalidConfigurationException or IOException or UnauthorizedAccessException)
+        {
+            // The files are exchanged one after the other, so a certificate and a key may not match for a moment.
+            // The next check tries again.
+            if (_problem == e.Message)
+                return;
+            _problem = e.Message;
+            _onProblem?.Invoke(e.Message);
+        }
+    }
+}
