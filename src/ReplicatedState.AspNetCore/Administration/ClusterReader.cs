@@ -44,7 +44,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
             Nodes = nodes,
             TotalNodes = nodes.Length,
             ActiveNodes = nodes.Count(static member => member.Status == "active"),
-            HasQuorum = found is not null && GroupSelection.HasQuorum(found),
+            HasQuorum = GroupSelection.HasQuorum(status, found),
             CommitIndex = found?.Commit ?? 0,
             LastApplied = found?.Applied ?? 0,
         };
@@ -86,7 +86,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
         RaftId[] voters = found is null ? [] : [.. found.Configuration.Members().Where(found.Configuration.IsVoter)];
         int healthy = voters.Count(voter => IsHealthy(status, found!, voter));
         int quorum = voters.Length == 0 ? 0 : (voters.Length / 2) + 1;
-        bool hasQuorum = found is not null && GroupSelection.HasQuorum(found);
+        bool hasQuorum = GroupSelection.HasQuorum(status, found);
         return new QuorumReport(
             found?.Name,
             !hasQuorum ? "no_quorum" : healthy <= quorum ? "at_risk" : "healthy",

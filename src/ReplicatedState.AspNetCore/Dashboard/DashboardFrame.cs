@@ -12,7 +12,8 @@ namespace ReplicatedState.AspNetCore.Dashboard;
 /// <param name="Caller">The viewer's name.</param>
 /// <param name="Refusal">Why the viewer may not transfer leadership or take snapshots; null for an operator.</param>
 /// <param name="Cluster">The members, as the REST routes of this node describe them.</param>
-/// <param name="Quorum">The quorum, likewise.</param>
+/// <param name="Leaving">The members whose removal hasn't ended, which those routes leave out.</param>
+/// <param name="Quorum">The quorum, as the routes describe it.</param>
 /// <param name="Figures">What this node and the members that answered say of themselves.</param>
 /// <param name="Machine">The group's machine on this node; null while the group doesn't run here.</param>
 /// <param name="Commands">The commands that this node has executed.</param>
@@ -25,6 +26,7 @@ internal sealed record DashboardFrame(
     string? Caller,
     string? Refusal,
     ClusterInfo Cluster,
+    IReadOnlyList<string> Leaving,
     QuorumReport Quorum,
     IReadOnlyList<NodeFigures> Figures,
     MachineFigures? Machine,

@@ -7,6 +7,7 @@ using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Service;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.AspNetCore.Dashboard;
 
@@ -71,6 +72,7 @@ internal sealed class DashboardRequests(
                 context.Features.Get<Caller>()?.Name,
                 access.WhyNoChange(context, AccessRole.Operator),
                 cluster.Describe(group),
+                [.. node.Status.Members.Where(static m => m.Standing == MemberStanding.Leaving).Select(static m => m.Name)],
                 cluster.Quorum(group),
                 [self, .. (await others.ConfigureAwait(false)).OfType<NodeFigures>()],
                 cluster.Find(node.Status, group) is { } replica

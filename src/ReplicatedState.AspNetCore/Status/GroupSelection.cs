@@ -25,6 +25,9 @@ internal static class GroupSelection
         return group.Configuration.HasQuorum(voter => group.Peers.All(peer => peer.Id != voter || peer.RecentlyActive));
     }
 
+    /// <summary>Whether the group runs on this node, and has a quorum.</summary>
+    public static bool HasQuorum(NodeStatus status, GroupStatus? group) => group is not null && IsActive(status, group) && HasQuorum(group);
+
     /// <summary>False if the group's shard hangs or has ended. Its last status may then show a role that it has lost.</summary>
     public static bool IsActive(NodeStatus status, GroupStatus group) =>
         status.State is NodeState.Running or NodeState.Stopping && !status.StalledGroups.Contains(group.Group);

@@ -16,7 +16,7 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
         string? notReady = health.Failure();
         DateTimeOffset now = DateTimeOffset.FromUnixTimeMilliseconds(clock.WallMs);
         int active = status.Members.Count(static member => member.IsConnected);
-        bool hasQuorum = main is not null && GroupSelection.HasQuorum(main);
+        bool hasQuorum = GroupSelection.HasQuorum(status, main);
         ConsensusHealthCheck[] checks =
         [
             Check("raft_node", $"the node is {GroupSelection.Lower(status.State)}", status.State == NodeState.Running

@@ -44,7 +44,7 @@ internal sealed class StatsReporter(NodeConfiguration configuration, IClock cloc
             LogEntries = group is null ? 0 : group.LastIndex + 1 - group.FirstIndex,
             ClusterSize = status.Members.Count,
             HealthyNodes = status.Members.Count(static member => member.IsConnected),
-            HasQuorum = group is not null && GroupSelection.HasQuorum(group),
+            HasQuorum = GroupSelection.HasQuorum(status, group),
             ElectionsTotal = group?.Activity.Elections ?? 0,
             ElectionsFailed = group?.Activity.ElectionsFailed ?? 0,
             OperationsTotal = activity.Operations,

@@ -35,7 +35,8 @@ internal sealed record MemberReport(
     string Role,
     string Status,
     IReadOnlyDictionary<string, int> MachineVersions,
-    string? Trouble);
+    string? Trouble,
+    string Standing);
 
 /// <summary>The progress of one follower.</summary>
 internal sealed record ReplicationReport(

@@ -22,7 +22,7 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
 
         GroupStatus? main = GroupSelection.Main(groups);
         DataSizes sizes = stats.Measure();
-        GroupReport[] reports = [.. groups.Select(group => ReportOf(group, sizes.Newest.GetValueOrDefault(group.Group.Value)))];
+        GroupReport[] reports = [.. groups.Select(group => ReportOf(status, group, sizes.Newest.GetValueOrDefault(group.Group.Value)))];
         GroupReport? mainReport = main is null ? null : reports[Array.IndexOf(groups, main)];
         int active = status.Members.Count(member => member.IsConnected);
         return new StatusReport(
@@ -54,9 +54,10 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
         member.Machines
             .GroupBy(static machine => machine.Name)
             .ToDictionary(static machine => machine.Key, static machine => machine.Max(static instance => instance.Version)),
-        member.Trouble);
+        member.Trouble,
+        GroupSelection.Lower(member.Standing));
 
-    private static GroupReport ReportOf(GroupStatus group, FileInfo? snapshot) => new(
+    private static GroupReport ReportOf(NodeStatus status, GroupStatus group, FileInfo? snapshot) => new(
         group.Group.Value,
         group.Name,
         group.Machine,
@@ -81,7 +82,7 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
         group.ClockAlarm,
         group.SnapshotTrouble?.Sentence,
         group.EncodingDifference,
-        GroupSelection.HasQuorum(group),
+        GroupSelection.HasQuorum(status, group),
         [.. group.Peers.Select(peer => new ReplicationReport(
             peer.Name ?? peer.Id.ToString(),
             peer.Next,

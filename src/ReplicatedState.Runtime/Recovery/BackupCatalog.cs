@@ -46,8 +46,11 @@ internal sealed class BackupCatalog(IBackupTarget target)
                 continue;
             var left = new Stack<ListedBackup>(cluster);
             var kept = new List<BackupSummary>();
-            while (kept.Count < keep && left.TryPop(out ListedBackup? newest))
+
+            // A wrong clock can make an early backup look the newest. Then the one with the latest entries is kept too.
+            while (left.TryPeek(out ListedBackup? newest) && (kept.Count < keep || kept.All(newest.Summary!.IsAheadOf)))
             {
+                left.Pop();
                 if (!IsKept(newest)
                     && await ReadAsync(newest.Name, checksAll: true, cancellationToken).ConfigureAwait(false) is { Summary: { } intact })
                     kept.Add(intact);

@@ -91,7 +91,8 @@ internal static class BackupCommand
             JsonObject json = BackupReport.ToJson(summary, Path.GetFullPath(Path.Combine(call.Get(Folder), name)), size);
             all.Add(json);
             string indexes = string.Join(", ", summary.Groups.Select(static group => $"{group.Name} {group.FirstIndex}-{group.LastIndex}"));
-            table.Add(name, summary.Node, size, summary.KeyId, json["restores_from"], json["restores_until"], indexes);
+            string from = summary.HasMoments ? json["restores_from"]?.ToString() ?? "beginning" : "whole-only";
+            table.Add(name, summary.Node, size, summary.KeyId ?? "none", from, json["restores_until"], indexes);
         }
 
         call.Printer.Print(all, table.Write);

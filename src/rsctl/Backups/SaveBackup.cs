@@ -59,7 +59,10 @@ internal static class SaveBackup
                 using HttpResponseMessage response = await Progress.WhileAsync(
                     $"'{node.NodeId}' prepares the backup", node.Client.DownloadAsync(route, call.Cluster.SnapshotTimeout));
                 await CopyAsync(call, node, response.Content, file);
-                JsonObject backup = BackupReport.Describe(call, file, $"from '{node.NodeId}'");
+
+                // The check can't be cancelled, and after Ctrl+C the process has only seconds to delete the file.
+                JsonObject backup = await Task.Run(() => BackupReport.Describe(call, file, $"from '{node.NodeId}'"))
+                    .WaitAsync(call.Cancellation);
                 if (withLog && backup.Items("groups").Skip(1).Any(static group => group["last_index"] is null))
                     Printer.Tell($"'{node.NodeId}' runs an earlier release, so the backup has new snapshots and no log.");
                 return backup;
@@ -72,16 +75,27 @@ internal static class SaveBackup
         }
     }
 
-    /// <summary>The nodes of one cluster: those with a quorum, or else the best that answers. With --allow-stale, all.</summary>
+    /// <summary>
+    /// The nodes of one cluster: those with a quorum, or else the best that answers. With --allow-stale, all,
+    /// by how much they have applied.
+    /// </summary>
     private static async Task<IEnumerable<NodeView>> CandidatesAsync(Invocation call, bool prefersFollower)
     {
         NodeView[] views = await call.Cluster.AskAllAsync(withMembers: prefersFollower);
         NodeView first = views.FirstOrDefault(static view => view.Status is not null) ?? NodeView.Best(views);
+        NodeView[] formed = [.. views.Where(view => view.HasQuorum && call.Cluster.IsEndpoint(view)).DistinctBy(static view => view.Guid)];
+        if (formed.Length > 1)
+            throw new ToolException(
+                ExitCode.Failed,
+                $"The endpoints belong to different clusters: {string.Join(", ", formed.Select(static v => $"'{v.NodeId}' to {v.Guid}"))}. "
+                + "Name only those of the one to save.");
+
         // Another cluster may answer at an advertised address, for example at this end of a tunnel.
         return views
             .Where(view => view.Status is not null && (call.Cluster.IsEndpoint(view) || first.HasMember(view)))
             .Where(view => view.HasQuorum || call.Get(AllowStale))
-            .OrderBy(view => (!view.HasQuorum, prefersFollower ? view.Groups.Skip(1).Count(group => group.Text("role") == "leader") : 0))
+            .OrderByDescending(static view => view.HasQuorum ? long.MaxValue : view.Groups.Sum(group => group.Number("last_applied")))
+            .ThenBy(view => prefersFollower ? view.Groups.Skip(1).Count(group => group.Text("role") == "leader") : 0)
             .DistinctBy(static view => view.NodeId)
             .DefaultIfEmpty(NodeView.Best([.. views.Where(call.Cluster.IsEndpoint)]));
     }

@@ -70,6 +70,8 @@ internal static class StatusCommand
         NodeView best = NodeView.Best(views);
         JsonObject[] endpoints = await Task.WhenAll(views.Select(view => DescribeAsync(view, cluster.StatusTimeout)));
         best.Status!["endpoints"] = new JsonArray(endpoints);
+        foreach (JsonNode member in best.Members.Where(member => withMembers && !ClusterConnection.HasAsked(member, views)))
+            member["trouble"] ??= "It wasn't asked, because it advertises no HTTP address that works from here. Name its --endpoint.";
         return (best.Status, best.HasQuorum);
     }
 

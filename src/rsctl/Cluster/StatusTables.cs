@@ -73,7 +73,12 @@ internal static class StatusTables
         }
 
         foreach (JsonNode member in status["cluster"].Items("nodes"))
+        {
             yield return (member.Text("id"), member.Text("trouble"));
+            if (member.Text("standing") == "leaving")
+                yield return (member.Text("id"), "Its removal hasn't ended. The quorum may need it until then.");
+        }
+
         foreach (JsonNode group in status.Items("groups"))
         {
             foreach (string trouble in GroupTroubles)

@@ -69,6 +69,11 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
     /// <summary>Whether the operator has named a node, which otherwise was found at its advertised address.</summary>
     public bool IsEndpoint(NodeView view) => endpoints.Contains(view.Client.Url);
 
+    /// <summary>Whether a member has answered, or was at least tried at the address that it advertises.</summary>
+    public static bool HasAsked(JsonNode member, NodeView[] views) =>
+        views.Any(view => view.NodeId == member.Text("id"))
+        || (UrlOf(member, NodeView.Best(views).Client.Url) is { } url && views.Any(view => view.Client.Url == url && view.Status is null));
+
     public void Dispose()
     {
         foreach (NodeClient client in _clients.Values)

@@ -40,8 +40,8 @@ internal static class NodeFailures
             401 => new(ExitCode.Denied, $"{message} rsctl takes a key by --api-key-file or RSCTL_API_KEY."),
             403 => new(ExitCode.Denied, message),
             504 when detail is not null => new(ExitCode.OutcomeUnknown, message),
-            502 or 504 => Unanswered(message, isChange),
-            503 => new(ExitCode.Unavailable, message),
+            503 when detail is not null => new(ExitCode.Unavailable, message),
+            502 or 503 or 504 => Unanswered(message, isChange),
             400 when detail is not null => new(ExitCode.Usage, message),
             400 when body.Contains("HTTPS", StringComparison.Ordinal) =>
                 new(ExitCode.Unavailable, $"{endpoint} needs TLS: write https://, and name its authority in --ca-file."),

@@ -7,6 +7,8 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
 {
     public string NodeId => (Status?["stats"]).Text("node_id");
 
+    public string Guid => (Status?["cluster"]).Text("guid");
+
     public JsonNode[] Members => (Status?["cluster"]).Items("nodes");
 
     public JsonNode[] Groups => Status.Items("groups");

@@ -116,6 +116,8 @@ public sealed class MetricsTests
 
         await trio.Leader.ShowsAsync("""is_leader{group="stock"}""", 0);
         await trio.Leader.ShowsAsync("""has_quorum{group="stock"}""", 0);
+        foreach (string route in (string[])["status", "cluster/quorum", "cluster/nodes", "health/detailed"])
+            Assert.DoesNotMatch("has_quorum.: ?true", (await trio.Leader.GetAsync(route)).Text);
     }
 
     [Fact]

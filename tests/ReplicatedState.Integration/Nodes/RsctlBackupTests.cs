@@ -76,6 +76,17 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         await RunAsync("backup", "verify", Folder).FailsAsync(1, "is damaged");
     }
 
+    [Fact]
+    public async Task Endpoints_of_two_clusters_are_refused_because_either_could_be_meant()
+    {
+        await StartAsync<FirstMeter>(members: 1);
+        await StartAsync<FirstMeter>(members: 1);
+        await ReadyAsync();
+
+        await RunAsync("backup", "create", Folder, "-e", $"127.0.0.1:{_ports[1].Http},127.0.0.1:{_ports[0].Http}")
+            .FailsAsync(1, "belong to different clusters: 'n1' to");
+    }
+
     private Task<Rsctl.Result> RunAsync(params string[] arguments) =>
         Rsctl.RunWithAsync([("RSCTL_ENDPOINT", $"127.0.0.1:{_ports[0].Http}")], arguments);
 
@@ -91,10 +102,13 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         int number = _nodes.Count;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
-        builder.Configuration["consensus:peers"] = string.Join(',', _ports.Take(members).Select((p, i) => $"n{i}=127.0.0.1:{p.Peer}"));
+        builder.Configuration["consensus:peers"] = members == 1
+            ? $"n{number}=127.0.0.1:{_ports[number].Peer}"
+            : string.Join(',', _ports.Take(members).Select((p, i) => $"n{i}=127.0.0.1:{p.Peer}"));
         builder.AddReplicatedState(consensus =>
         {
-            (consensus.NodeId, consensus.HttpPort, consensus.Election.Enabled) = ($"n{number}", _ports[number].Http, number == 0);
+            (consensus.NodeId, consensus.HttpPort) = ($"n{number}", _ports[number].Http);
+            consensus.Election.Enabled = number == 0 || members == 1;
             (consensus.Storage.Path, consensus.Storage.LowSpace) = (Path.Combine(_directory, $"n{number}"), 0);
         }).AddStateMachine<TMachine>();
         _nodes.Add(builder.Build());

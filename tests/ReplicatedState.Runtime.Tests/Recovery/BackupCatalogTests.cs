@@ -66,6 +66,24 @@ public sealed class BackupCatalogTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_with_a_date_in_the_future_does_not_keep_the_later_ones_from_expiring()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        foreach (string name in (string[])["a", "b", "c"])
+        {
+            cluster.Issue(name);
+            cluster.RunFor(100);
+            await File.WriteAllBytesAsync(PathOf(name), cluster.OpenBackup(cluster.Leader).ToBytes());
+        }
+
+        var catalog = new BackupCatalog(new FolderBackupTarget(_folder));
+        IReadOnlyList<ListedBackup> all = await catalog.ListAsync(default);
+
+        ListedBackup expired = Assert.Single(await catalog.FindExpiredAsync([all[1], all[2], all[0]], long.MaxValue, keep: 1, default));
+        Assert.Equal("b.rsbackup", expired.Name);
+    }
+
+    [Fact]
     public async Task A_failed_write_leaves_nothing_and_what_a_crash_left_is_removed_when_it_is_old()
     {
         await File.WriteAllTextAsync(PathOf("crashed") + ".1.part", "");

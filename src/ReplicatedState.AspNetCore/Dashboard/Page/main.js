@@ -58,8 +58,9 @@ function showHeader(frame) {
   show('source', `ReplicatedState · seen from ${frame.node}`, hasCredential() && ` · signed in as ${frame.caller}`);
   showOptions('group', [...new Set([...own.replicas.map(replica => replica.group), frame.group])], frame.group);
   showState('Live', 'good');
-  // A node that waits for its cluster has no row in which the reason could stand.
-  if (frame.cluster.nodes.some(node => node.id === frame.node)) showAlarm();
+  // A node that leaves, or waits for its cluster, has no row in which that could stand.
+  if (frame.leaving.length > 0) showAlarm(`The removal of ${frame.leaving.join(', ')} hasn't ended. The quorum may need it until then.`);
+  else if (frame.cluster.nodes.some(node => node.id === frame.node)) showAlarm();
   else showAlarm(own.trouble ?? `${frame.node} is no member of a cluster.`);
 }
 
