@@ -10,8 +10,8 @@ internal static class ReplyCodes
     public const string NeverExecuted = "never_executed";
 
     /// <summary>
-    /// <see cref="ReplyStatus.Overloaded"/> from a leader that steps down if it loses its quorum. Another node would only redirect the
-    /// command to it.
+    /// <see cref="ReplyStatus.Overloaded"/> from a leader that steps down if it loses its quorum, or has just committed the refusal.
+    /// Another node would only redirect the command to it.
     /// </summary>
     public const string LeaderBusy = "leader_busy";
 }

@@ -113,6 +113,10 @@ internal sealed partial class TimerQueue
     {
         if (NextDueMs > nowMs)
             return null;
+
+        // Enumerating the set allocates.
+        if (_byDue.Min is { } first && first.Id <= idMax)
+            return first;
         foreach (ScheduledCall call in _byDue)
         {
             if (call.DueMs > nowMs)

@@ -97,6 +97,7 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
                 message = "The command was executed exactly once, but its reply was too large to be kept.";
                 break;
             case ReplyStatus.Overloaded:
+                code = ReplyCodes.LeaderBusy;
                 message = "The group has as many sessions or idempotency keys as it may have.";
                 break;
         }

@@ -13,11 +13,13 @@ internal sealed class Cipher(EncryptionKey key) : IDisposable
 {
     public const int OverheadBytes = TagAt + TagBytes;
 
+    public const int NonceBytes = 12;
+
     /// <summary>The limit for random nonces under one key (NIST SP 800-38D, 8.3).</summary>
     public const long RecordsMax = 1L << 32;
 
     private const int NonceAt = sizeof(ulong);
-    private const int TagAt = NonceAt + 12;
+    private const int TagAt = NonceAt + NonceBytes;
     private const int TagBytes = 16;
 
     private readonly AesGcm _aes = new(key.Bytes, TagBytes);
@@ -34,8 +36,16 @@ internal sealed class Cipher(EncryptionKey key) : IDisposable
     /// <summary>Writes a record to the beginning of <paramref name="into"/>, and returns its size.</summary>
     public int Encrypt(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> context, IEntropy entropy, Span<byte> into)
     {
+        Span<byte> nonce = stackalloc byte[NonceBytes];
+        entropy.Fill(nonce);
+        return EncryptWith(nonce, plain, context, into);
+    }
+
+    /// <summary>The same with a random nonce that the caller has drawn, and uses for nothing else.</summary>
+    public int EncryptWith(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> plain, ReadOnlySpan<byte> context, Span<byte> into)
+    {
         BinaryPrimitives.WriteUInt64BigEndian(into, key.Id);
-        entropy.Fill(into[NonceAt..TagAt]);
+        nonce[..NonceBytes].CopyTo(into[NonceAt..TagAt]);
         _aes.Encrypt(into[NonceAt..TagAt], plain, into.Slice(OverheadBytes, plain.Length), into[TagAt..OverheadBytes], context);
         Records++;
         return OverheadBytes + plain.Length;

@@ -14,6 +14,7 @@ namespace ReplicatedState.Runtime.Encryption;
 internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long recordsMax = Cipher.RecordsMax / 2) : ILogStore
 {
     private const int ContextBytes = 4 + 8 + 8 + 8 + 1;
+    private const int NoncesPerDraw = 64;
     private const int BufferBytesMax = 8 * 1024 * 1024;
 
     private readonly Persist _entries = new();
@@ -90,12 +91,19 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
         Cipher cipher = Use(NextKey(), ref _writing);
         Span<byte> context = stackalloc byte[ContextBytes];
         (PayloadSlab slab, int used) = (BufferFor(entries), 0);
-        foreach (Entry entry in entries)
+
+        // Each draw is a call into the system's library.
+        Span<byte> nonces = stackalloc byte[Math.Min(entries.Count, NoncesPerDraw) * Cipher.NonceBytes];
+        for (int i = 0; i < entries.Count; i++)
         {
+            if (i % NoncesPerDraw == 0)
+                keys.Entropy.Fill(nonces);
+            Entry entry = entries[i];
             int size = Cipher.OverheadBytes + entry.Payload.Length;
             if (size > slab.Bytes.Length - used)
                 (slab, used) = (new PayloadSlab(new byte[size]), 0);
-            cipher.Encrypt(entry.Payload.Span, ContextOf(group, entry, context), keys.Entropy, slab.Bytes.AsSpan(used));
+            Span<byte> nonce = nonces[(i % NoncesPerDraw * Cipher.NonceBytes)..];
+            cipher.EncryptWith(nonce, entry.Payload.Span, ContextOf(group, entry, context), slab.Bytes.AsSpan(used));
             _entries.Entries.Add(new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, new Payload(slab, used, size)));
             used += size;
         }

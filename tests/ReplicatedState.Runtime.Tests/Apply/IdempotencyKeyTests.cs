@@ -56,7 +56,8 @@ public sealed class IdempotencyKeyTests
         var replica = new Replica(new SessionLimits { IdempotencyKeysMax = 2 });
         replica.CallKeyed("1"u8, Tally.Add("a", 1));
         replica.CallKeyed("2"u8, Tally.Add("a", 1));
-        Assert.Equal(ReplyStatus.Overloaded, replica.CallKeyed("3"u8, Tally.Add("a", 1)).Status);
+        Answer refused = replica.CallKeyed("3"u8, Tally.Add("a", 1));
+        Assert.Equal((ReplyStatus.Overloaded, ReplyCodes.LeaderBusy), (refused.Status, refused.Code)); // the client stays with the leader
         Assert.Equal(1, replica.CallKeyed("1"u8, Tally.Add("a", 1)).Number);
         Assert.Equal(2, replica.Total("a"));
     }

@@ -74,6 +74,18 @@ public sealed class ApplyPaceTests
     }
 
     [Fact]
+    public void An_hour_of_harmless_slow_stretches_is_forgotten_within_ten_seconds()
+    {
+        var pace = new ApplyPace(isTrusted: true, TickUs);
+        for (long now = 0; now < 3600 * SecondUs; now += 10_000)
+            pace.Count(16, 500, now);
+        pace.Count(ApplyPace.ProbationCalls, 10, 3600 * SecondUs);
+
+        Assert.True(pace.IsSlow(3609 * SecondUs));
+        Assert.False(pace.IsSlow(3610 * SecondUs));
+    }
+
+    [Fact]
     public void A_command_slow_enough_to_cause_an_election_moves_the_machine_to_a_worker_for_a_long_time()
     {
         var pace = new ApplyPace(isTrusted: true, TickUs);

@@ -144,6 +144,24 @@ public sealed class LeaseReadTests
     }
 
     [Fact]
+    public void Slow_commands_do_not_take_quick_lease_reads_from_the_callers_thread()
+    {
+        TestCluster cluster = TestCluster.Formed(
+            1, raft: Leases, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<PausingTally>())]);
+        MoveToShard(cluster, cluster.Leader);
+        for (int i = 0; i < 3; i++)
+        {
+            PausingTally.PauseCommandOnce(() => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 5_000));
+            Write(cluster, cluster.Leader, 1);
+        }
+
+        TestCall read = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease);
+
+        Assert.True(read.IsComplete);
+        Assert.Equal(3, read.Number);
+    }
+
+    [Fact]
     public void A_worker_holds_one_mebibyte_of_lease_results_and_leaves_further_queries_to_a_quorum()
     {
         TestCluster cluster = TestCluster.Formed(3, raft: Leases);

@@ -39,6 +39,22 @@ public sealed class EncryptedRecordTests
     }
 
     [Fact]
+    public void Each_entry_of_a_write_has_a_nonce_of_its_own()
+    {
+        var inner = new MemoryLogStore();
+        using var encrypted = new EncryptedLogStore(inner, KeysOn(_disk));
+        foreach (int first in (int[])[1, 151])
+            encrypted.Write(Group, Log.Operations.Append([.. Enumerable.Range(first, 150).Select(Empty)]));
+        encrypted.Sync();
+
+        var stored = new Entry[300];
+        Assert.Equal(300, inner.Read(Group, 1, stored, long.MaxValue));
+        Assert.Distinct(stored.Select(static entry => Convert.ToHexString(entry.Payload.Span.Slice(sizeof(ulong), Cipher.NonceBytes))));
+
+        static Entry Empty(int index) => new((ulong)index, 1, EntryKind.Command, 0, default);
+    }
+
+    [Fact]
     public void The_encrypting_store_passes_the_crash_sweep()
     {
         var output = new StringWriter();

@@ -47,8 +47,11 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
 
-    /// <summary>The longest time that a stretch of calls took.</summary>
-    public long LongestUs { get; private set; }
+    /// <summary>The longest time that a stretch of entries took.</summary>
+    public long LongestStretchUs { get; private set; }
+
+    /// <summary>The longest time that a query took. Paged ones never run on the shard, so they don't count.</summary>
+    public long LongestQueryUs { get; private set; }
 
     /// <summary>True if the batch has entries or queries.</summary>
     public bool HasWork => _count > 0 || Reads.Count > 0;
@@ -156,7 +159,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             _bodies = new ArrayBufferWriter<byte>();
         _bodies.ResetWrittenCount();
         _count = _readBatch = _readQuery = AnsweredCount = 0;
-        LongestUs = 0;
+        LongestStretchUs = LongestQueryUs = 0;
         _applied = default;
     }
 
@@ -184,7 +187,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         {
             _applied.Add(_entries[_applied.Count]);
             long now = clock.MonotonicUs;
-            LongestUs = Math.Max(LongestUs, now - stretchBegan);
+            LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);
             if (_applied.Count % ApplyLoop.StretchEntries == 0)
                 stretchBegan = now;
             if (now - began >= SliceUsMax || _applied.OrdersStateHash)
@@ -207,7 +210,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             AnsweredCount++;
             long now = clock.MonotonicUs;
             if (!isInPages)
-                LongestUs = Math.Max(LongestUs, now - began); // paged queries never run on the shard, so their time doesn't matter
+                LongestQueryUs = Math.Max(LongestQueryUs, now - began);
             began = now;
         }
     }

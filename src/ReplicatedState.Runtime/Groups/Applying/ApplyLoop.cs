@@ -33,6 +33,7 @@ internal sealed class ApplyLoop : IApplyObserver
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
     private ApplyPace _pace;
+    private ApplyPace _queryPace;
 
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
@@ -51,7 +52,7 @@ internal sealed class ApplyLoop : IApplyObserver
         _completions = completions;
         _backlog = backlog;
         _batch = new ApplyBatch(queries, completions, node.Clock);
-        _pace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
+        _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
         Through = applied;
     }
 
@@ -82,7 +83,9 @@ internal sealed class ApplyLoop : IApplyObserver
     {
         if (!_machine.IsFilled || !(HasMore || _reads.HasReady(_machine.Applied)))
             return;
-        _machine.IsQuick = !_pace.IsSlow(_node.Clock.MonotonicUs);
+        long now = _node.Clock.MonotonicUs;
+        _machine.IsQuick = !_pace.IsSlow(now);
+        _machine.HasQuickQueries = _machine.IsQuick || !_queryPace.IsSlow(now);
         if (!_machine.IsQuick || _reads.HasReadyForWorker(_machine.Applied) || !TryRunHere())
             LendBatch();
     }
@@ -90,7 +93,9 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>The worker has applied and answered a batch.</summary>
     public void OnBatchDone()
     {
-        _pace.Count(_batch.Applied.Count + _batch.AnsweredCount, _batch.LongestUs, _node.Clock.MonotonicUs);
+        long now = _node.Clock.MonotonicUs;
+        _pace.Count(_batch.Applied.Count + _batch.AnsweredCount, Math.Max(_batch.LongestStretchUs, _batch.LongestQueryUs), now);
+        _queryPace.Count(_batch.AnsweredCount, _batch.LongestQueryUs, now);
         _batch.Report(_waiters);
         foreach (HeldAnswer held in _batch.Held)
         {
@@ -166,8 +171,14 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>A query on another thread is slow. Returns false, so that callers can return the result.</summary>
     private bool CountVainWait()
     {
-        _pace.Count(0, GateWaitMsMax * 1000, _node.Clock.MonotonicUs);
+        CountQueries(0, GateWaitMsMax * 1000, _node.Clock.MonotonicUs);
         return false;
+    }
+
+    private void CountQueries(int queries, long longestUs, long nowUs)
+    {
+        _pace.Count(queries, longestUs, nowUs);
+        _queryPace.Count(queries, longestUs, nowUs);
     }
 
     private bool TryApplySlice()
@@ -253,7 +264,7 @@ internal sealed class ApplyLoop : IApplyObserver
                 break;
             answered++;
             now = _node.Clock.MonotonicUs;
-            _pace.Count(1, now - began, now);
+            CountQueries(1, now - began, now);
         }
 
         return answered;

@@ -19,7 +19,8 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
     public const int ProbationCalls = 64;
 
     private const long BucketUs = 2_000;
-    private const long LevelUsMax = 10_000_000;
+    private const long LevelUsMax = 100_000;
+    private const long GraveLevelUsMax = 10_000_000;
     private const long CreditUsPerCall = 50;
     private const long CreditUsMax = 8_000;
     private const int LeakDivisor = 100;
@@ -31,7 +32,7 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
 
     /// <summary>
     /// Records a number of calls and the longest stretch among them. A stretch as long as a tick could cause an election, so it counts
-    /// tenfold.
+    /// tenfold. Shorter ones only delay other calls, so they are forgotten within ten seconds.
     /// </summary>
     public void Count(int calls, long longestUs, long nowUs)
     {
@@ -45,7 +46,9 @@ internal struct ApplyPace(bool isTrusted, long graveUs)
 
         Leak(nowUs);
         _quickCalls = 0;
-        _levelUs = Math.Min(LevelUsMax, _levelUs + (longestUs >= graveUs ? longestUs * GraveWeight : longestUs));
+        _levelUs = longestUs >= graveUs
+            ? Math.Min(GraveLevelUsMax, _levelUs + (longestUs * GraveWeight))
+            : Math.Max(_levelUs, Math.Min(LevelUsMax, _levelUs + longestUs));
         _isSlow |= _levelUs > BucketUs;
     }
 

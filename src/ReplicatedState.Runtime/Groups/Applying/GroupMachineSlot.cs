@@ -29,6 +29,9 @@ internal sealed partial class GroupMachineSlot
     /// <summary>Whether <see cref="ApplyPace"/> last let the machine run on the shard. For other threads it is only a hint.</summary>
     public bool IsQuick { get; set; }
 
+    /// <summary>The same for its queries alone, whose callers may run them while slow commands go to the worker.</summary>
+    public bool HasQuickQueries { get; set; }
+
     /// <summary>False if the binary lacks the machine, and until its snapshot has been read.</summary>
     public bool IsFilled => _current is not null;
 

@@ -44,7 +44,9 @@ internal sealed partial class Queries
     /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
     private bool TryAnswerByPublishedLease(NodeRequest query)
     {
-        if (query.InPages || !node.Options.Advanced.ReadIndex || !machine.IsQuick || machine.IsLent || !lease.Holds(out HardState before))
+        if (query.InPages || !node.Options.Advanced.ReadIndex || !machine.HasQuickQueries || machine.IsLent)
+            return false;
+        if (!lease.Holds(out HardState before))
             return false;
         using FrameBuffer body = FrameBuffer.Rent();
         if (!TryRunFrom(before.Commit, query, body, out NodeReply reply, out _))

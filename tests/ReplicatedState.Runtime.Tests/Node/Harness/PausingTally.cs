@@ -11,6 +11,9 @@ internal sealed class PausingTally : IReplicatedStateMachine<PausingTally>
     [ThreadStatic]
     private static Action? _pause;
 
+    [ThreadStatic]
+    private static Action? _commandPause;
+
     private readonly Tally _tally = Tally.Create();
 
     public static StateMachineManifest Manifest { get; } = new("pausing", 1, 0x7A14, Tally.Manifest.Commands, [], Tally.Manifest.State);
@@ -30,8 +33,14 @@ internal sealed class PausingTally : IReplicatedStateMachine<PausingTally>
     /// <summary>Runs an action during the next query on this thread, after the query has read the state.</summary>
     public static void PauseOnce(Action pause) => _pause = pause;
 
-    public void Apply(ref MessagePackReader command, CommandContext context, ref MessagePackWriter reply) =>
+    /// <summary>Runs an action during the next command on this thread.</summary>
+    public static void PauseCommandOnce(Action pause) => _commandPause = pause;
+
+    public void Apply(ref MessagePackReader command, CommandContext context, ref MessagePackWriter reply)
+    {
         _tally.Apply(ref command, context, ref reply);
+        Interlocked.Exchange(ref _commandPause, null)?.Invoke();
+    }
 
     public void Query(ref MessagePackReader query, ref MessagePackWriter reply)
     {
