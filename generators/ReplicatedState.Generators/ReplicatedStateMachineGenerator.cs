@@ -49,7 +49,7 @@ public sealed class ReplicatedStateMachineGenerator : IIncrementalGenerator
     private static string FileName(string name, EquatableArray<string> alike)
     {
         int place = 1 + alike.Where(other => string.Equals(other, name, StringComparison.OrdinalIgnoreCase)).ToList().IndexOf(name);
-        return place == 0 ? name : $"{name}~{place}";
+        return place == 0 ? name : $"{name}-{place}";
     }
 
     private static void Emit(SourceProductionContext context, MachineModel machine, string fileName)

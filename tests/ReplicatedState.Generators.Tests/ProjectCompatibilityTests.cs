@@ -54,6 +54,33 @@ public sealed class ProjectCompatibilityTests
         Assert.Equal(run.Files.Count(), run.Files.Select(static file => file.Name).Distinct(StringComparer.OrdinalIgnoreCase).Count());
     }
 
+    [Theory]
+    [InlineData("namespace Shop.@event; public sealed record Item(int A);")]
+    [InlineData("public sealed record Item(Result<int> A); public sealed record Result<T>(T A) { public Result<U>? Map<U>() => null; }")]
+    [InlineData("public sealed record Item(Page<int> A); public sealed record Page<T>(T A) { public Page<T[]>? Chunk() => null; }")]
+    [InlineData("public sealed class Item(int[]? a = null) { public int[] A { get; } = a ?? []; }")]
+    [InlineData("public sealed record Item(string A = null!);")]
+    [InlineData("""
+        [MessagePackFormatter(typeof(ItemFormatter))] public sealed record Item(int A);
+        public sealed class ItemFormatter : MessagePack.Formatters.IMessagePackFormatter<Item>
+        {
+            public void Serialize(ref MessagePackWriter writer, Item value, MessagePackSerializerOptions options) => writer.Write(value.A);
+            public Item Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => new(reader.ReadInt32());
+        }
+        """)]
+    public void The_code_for_a_type_compiles_without_a_warning(string declaration) => GeneratorRun.Of($$"""
+        using MessagePack;
+        using ReplicatedState;
+        {{declaration}}
+
+        [ReplicatedStateMachine("items")]
+        public sealed partial class Items
+        {
+            [State] private Item? _last;
+            [Command] public Item Keep(Item item, string note = null!) => _last = item;
+        }
+        """).CompilesSilently();
+
     /// <summary>The log contains values that were written before the property existed.</summary>
     [Fact]
     public void Init_properties_can_be_added_after_the_existing_ones()

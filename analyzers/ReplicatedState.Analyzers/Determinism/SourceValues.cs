@@ -5,6 +5,7 @@ using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
@@ -55,7 +56,7 @@ internal sealed class SourceValues(Compilation compilation)
     /// <summary>The bodies that a symbol has in the source.</summary>
     public IEnumerable<Body> Bodies(ISymbol symbol)
     {
-        foreach (SyntaxReference reference in symbol.DeclaringSyntaxReferences)
+        foreach (SyntaxReference reference in (symbol as IMethodSymbol)?.CodeReferences() ?? symbol.DeclaringSyntaxReferences)
         {
             SyntaxNode? syntax = reference.GetSyntax() switch
             {

@@ -155,7 +155,7 @@ internal static class CodecEmitter
         code.Separate();
         code.Line(
             $"private static readonly global::MessagePack.Formatters.IMessagePackFormatter<{type.TypeName}{Mark(type)}> {formatter} = "
-            + $"{type.Formatter};");
+            + $"{type.Formatter}{(type.IsReference ? "!" : "")};");
         using (OpenWrite(code, type))
         {
             if (type.IsReference)

@@ -130,6 +130,14 @@ internal static class JsonEmitter
         string? known = member.IsSetByConstructor ? member.Initializer : member.DefaultValue ?? member.Initializer;
         bool isLeftToDecoder = member is { HasInitializer: true, IsRepeatable: true, Role: MemberRole.Assignment };
         known ??= isLeftToDecoder ? null : member.PortableInitializer;
+
+        // The member refuses null, so only the decoder can pass it to the constructor, and does so for a missing last member.
+        if (member is { DefaultValue: "default!", Role: MemberRole.Constructor, Type.IsNullable: false })
+        {
+            bool isLast = type.IsNamed || member == type.Members[type.Members.Count - 1];
+            return NewMember(type.IsNamed ? member.Key : member.Name, member.Type, write: null, mayBeLeftOut: isLast);
+        }
+
         string? write = known is not null ? WriteDefault(member.Type, member.TypeName, known, codecs)
             : (member.HasInitializer || member.IsSetByConstructor) && type.IsCreatable
                 ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))

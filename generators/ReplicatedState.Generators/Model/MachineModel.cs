@@ -39,5 +39,5 @@ internal sealed record MachineModel(
     /// <summary>Whether the attribute allows queries to run at the same time.</summary>
     public bool ConcurrentQueries { get; init; }
 
-    public string HintName => Namespace.Length == 0 ? ClassName : $"{Namespace}.{ClassName}";
+    public string HintName => (Namespace.Length == 0 ? ClassName : $"{Namespace}.{ClassName}").Replace("@", "");
 }

@@ -52,7 +52,7 @@ internal static class CapturedParameters
     private static bool IsChanged(IParameterSymbol parameter) => parameter.ContainingType.GetMembers()
         .OfType<IMethodSymbol>()
         .Where(static method => method.MethodKind != MethodKind.Constructor)
-        .SelectMany(static method => method.DeclaringSyntaxReferences)
+        .SelectMany(static method => method.CodeReferences())
         .Select(static reference => reference.GetSyntax())
         .Any(code => HiddenFields.Changes(code, parameter.Name, IsMutable(parameter.Type)) && !Hides(code, parameter.Name));
 

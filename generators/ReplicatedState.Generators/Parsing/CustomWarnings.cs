@@ -26,10 +26,15 @@ internal sealed class CustomWarnings
     {
         if (type is IArrayTypeSymbol array)
             Visit(array.ElementType);
-        if (type is not INamedTypeSymbol named || !_seen.Add(named))
+        if (type is not INamedTypeSymbol constructed)
             return;
-        foreach (ITypeSymbol argument in named.TypeArguments)
+        foreach (ITypeSymbol argument in constructed.TypeArguments)
             Visit(argument);
+
+        // The members of a constructed type can lead to ever new ones, as Result<U> Map<U>() does.
+        INamedTypeSymbol named = constructed.OriginalDefinition;
+        if (!_seen.Add(named))
+            return;
         Read(named);
         if (named.SpecialType != SpecialType.None || IsOfFramework(named))
             return;

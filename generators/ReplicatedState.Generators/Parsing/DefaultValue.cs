@@ -8,8 +8,10 @@ namespace ReplicatedState.Generators.Parsing;
 internal static class DefaultValue
 {
     /// <summary>The expression, or null where the parameter has no default.</summary>
-    public static string? Of(IParameterSymbol parameter) =>
-        parameter.HasExplicitDefaultValue ? OfConstant(parameter.ExplicitDefaultValue, parameter.Type) : null;
+    /// <param name="parameter">The parameter.</param>
+    /// <param name="stored">The type of the member that it sets, which may refuse the null that the parameter takes.</param>
+    public static string? Of(IParameterSymbol parameter, ITypeSymbol? stored = null) =>
+        parameter.HasExplicitDefaultValue ? OfConstant(parameter.ExplicitDefaultValue, stored ?? parameter.Type) : null;
 
     /// <summary>The expression of any constant.</summary>
     public static string OfConstant(object? constant, ITypeSymbol declared)
@@ -19,7 +21,7 @@ internal static class DefaultValue
             : declared;
         return constant switch
         {
-            null => "default",
+            null => declared is { IsReferenceType: true, NullableAnnotation: NullableAnnotation.NotAnnotated } ? "default!" : "default",
             object value when type.TypeKind == TypeKind.Enum =>
                 $"({type.ToDeclaredName()})({SymbolDisplay.FormatPrimitive(value, false, false)})",
             float value => OfDouble(value, "float", value.ToString("R", CultureInfo.InvariantCulture) + "F"),

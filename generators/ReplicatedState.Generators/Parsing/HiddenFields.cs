@@ -76,7 +76,7 @@ internal static class HiddenFields
             SyntaxNode[] methods = [.. declaring.GetMembers()
                 .OfType<IMethodSymbol>()
                 .Where(static method => method.MethodKind is MethodKind.Ordinary or MethodKind.PropertySet)
-                .SelectMany(static method => method.DeclaringSyntaxReferences).Select(static reference => reference.GetSyntax())];
+                .SelectMany(static method => method.CodeReferences()).Select(static reference => reference.GetSyntax())];
             IFieldSymbol? field = declaring.GetMembers()
                 .OfType<IFieldSymbol>()
                 .FirstOrDefault(field =>

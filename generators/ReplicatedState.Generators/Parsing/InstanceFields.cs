@@ -69,7 +69,7 @@ internal static class InstanceFields
         || type.GetMembers()
             .OfType<IMethodSymbol>()
             .Where(static method => method.MethodKind is MethodKind.Constructor or MethodKind.PropertySet)
-            .SelectMany(static method => method.DeclaringSyntaxReferences)
+            .SelectMany(static method => method.CodeReferences())
             .Select(static reference => reference.GetSyntax())
             .Where(static syntax => syntax is ConstructorDeclarationSyntax or AccessorDeclarationSyntax)
             .Any(code => code.DescendantNodes()

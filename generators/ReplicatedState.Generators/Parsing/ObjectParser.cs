@@ -229,7 +229,7 @@ internal static class ObjectParser
         ExpressionSyntax? initializer = parameter is null && RunsInitializers(constructor) ? MemberInitializer.Of(slot) : null;
         bool isFollowedByCode = constructor.Parameters.IsEmpty && MemberInitializer.IsFollowedByCode(constructor);
         string? text = initializer is null || isFollowedByCode ? null : MemberInitializer.TextOf(initializer);
-        string? defaultValue = parameter is not null ? DefaultValue.Of(parameter)
+        string? defaultValue = parameter is not null ? DefaultValue.Of(parameter, type)
             : IsOptional(slot) && initializer is null && !isFollowedByCode && (use.IsNullable || type.IsValueType) ? "default"
             : IsOptional(slot) ? text : null;
         bool isConstructed = parameter is null && initializer is null && IsOptional(slot)

@@ -168,7 +168,7 @@ internal static class StateParser
 
     private static IEnumerable<AssignmentExpressionSyntax> ConstructorAssignments(INamedTypeSymbol machine, ISymbol member) =>
         machine.InstanceConstructors
-            .SelectMany(static constructor => constructor.DeclaringSyntaxReferences)
+            .SelectMany(static constructor => constructor.CodeReferences())
             .Select(static reference => reference.GetSyntax())
             .OfType<ConstructorDeclarationSyntax>()
             .SelectMany(static constructor => constructor.DescendantNodes().OfType<AssignmentExpressionSyntax>())

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System;
 using System.Linq;
 using Microsoft.CodeAnalysis;
@@ -42,6 +43,10 @@ internal static class SymbolExtensions
     }
 
     public static bool HasAttribute(this ISymbol symbol, string metadataName) => symbol.FindAttribute(metadataName) is not null;
+
+    /// <summary>The declarations with the code of a method. A partial one has none in the part that its type lists.</summary>
+    public static ImmutableArray<SyntaxReference> CodeReferences(this IMethodSymbol method) =>
+        (method.PartialImplementationPart ?? method).DeclaringSyntaxReferences;
 
     /// <summary>The value of an attribute's named argument, or <paramref name="otherwise"/> if it isn't set.</summary>
     public static T Named<T>(this AttributeData attribute, string property, T otherwise)

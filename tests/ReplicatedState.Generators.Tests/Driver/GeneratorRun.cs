@@ -93,6 +93,7 @@ internal sealed class GeneratorRun
     private static GeneratorRun Run(CSharpCompilation compilation, GeneratorDriver driver)
     {
         driver = driver.RunGeneratorsAndUpdateCompilation(compilation, out Compilation output, out _);
+        Assert.All(driver.GetRunResult().Results, static result => Assert.Null(result.Exception));
         return new GeneratorRun(compilation, driver, output);
     }
 }

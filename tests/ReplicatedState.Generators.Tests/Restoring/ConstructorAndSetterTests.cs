@@ -81,6 +81,74 @@ public sealed class ConstructorAndSetterTests
     }
 
     [Fact]
+    public void A_partial_constructor_sets_ignored_members_at_a_restore()
+    {
+        const string Source = """
+            using ReplicatedState;
+
+            public sealed partial class Box
+            {
+                public partial Box(int size);
+                public partial Box(int size) { Size = size; Label = "set"; }
+                public int Size { get; }
+                [MessagePack.IgnoreMember] public string Label { get; }
+            }
+
+            [ReplicatedStateMachine("boxes")]
+            public sealed partial class Boxes
+            {
+                [State] private Box _box = new(1);
+                [Command] public string Grow() => (_box = new(_box.Size + 1)).Label;
+                [Query] public string Label() => _box.Label;
+            }
+
+            public static class Trial
+            {
+                public static string Run() => Restart.Of(new InMemoryBoxesClient().Machine).Label();
+            }
+            """;
+        Assert.Equal("set", Trial.Run(Source));
+    }
+
+    [Fact]
+    public void A_constructor_gets_its_default_of_null_for_a_last_member_that_JSON_omits()
+    {
+        const string Source = """
+            using ReplicatedState;
+
+            public sealed class Basket(int id, int[]? items = null)
+            {
+                public int Id { get; } = id;
+                public int[] Items { get; } = items ?? [7];
+            }
+
+            [ReplicatedStateMachine("baskets")]
+            public sealed partial class Baskets
+            {
+                [State] private int _sum;
+                [Command] public void Add(Basket basket) => _sum += basket.Id + basket.Items[0];
+                [Query] public int Sum() => _sum;
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var request = RequestBuffer.Rent();
+                    StateMachineDefinition.Of<Baskets>().Json.Command("Add")
+                        .Write(System.Text.Json.JsonDocument.Parse("{\"basket\":{\"id\":1}}").RootElement, request);
+                    var machine = new Baskets();
+                    var reader = new MessagePack.MessagePackReader(request.Written);
+                    var writer = new MessagePack.MessagePackWriter(RequestBuffer.Rent());
+                    ((IStateMachine)machine).Apply(ref reader, null!, ref writer);
+                    return $"{machine.Sum()}";
+                }
+            }
+            """;
+        Assert.Equal("8", Trial.Run(Source));
+    }
+
+    [Fact]
     public void A_setter_that_reads_another_member_finds_it_already_restored()
     {
         const string Source = """
