@@ -15,6 +15,12 @@ namespace ReplicatedState.OpenApi;
 internal sealed class NodeDocument
 {
     private const string Schemas = "#/components/schemas/";
+    private const string Problem = """
+        {"type":"object","properties":{"status":{"type":"integer"},"code":{"type":"string"},"detail":{"type":"string"},
+        "ambiguous":{"type":"boolean"},"retryable":{"type":"boolean"},"rejection_code":{"type":"string"},"reason":{"type":"string"},
+        "exception":{"type":"string"},"leader_id":{"type":"string"},"leader_address":{"type":"string"}}}
+        """;
+
     private readonly JsonSchemas _schemas;
     private readonly HashSet<(string Method, string Path)> _mapped;
     private readonly IReadOnlyList<MachineRegistration> _machines;
@@ -121,8 +127,7 @@ internal sealed class NodeDocument
         _json.WriteEndObject();
         _json.WriteStartObject("default");
         _json.WriteString("description", "Refused; see 'code' and 'detail'");
-        WriteContent("application/problem+json", () => _json.WriteRawValue(
-            """{"type":"object","properties":{"status":{"type":"integer"},"code":{"type":"string"},"detail":{"type":"string"}}}"""));
+        WriteContent("application/problem+json", () => _json.WriteRawValue(Problem));
         _json.WriteEndObject();
         _json.WriteEndObject();
         _json.WriteEndObject();

@@ -10,6 +10,9 @@ internal sealed class TokenIssuer
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly HttpClient Http =
+        new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(1) }) { Timeout = FetchTimeout };
+
     private readonly Lock _gate = new();
     private Task? _refresh;
     private long _refreshedAt;
@@ -18,7 +21,15 @@ internal sealed class TokenIssuer
     {
         string address = $"{authority.TrimEnd('/')}/.well-known/openid-configuration";
         Documents = new ConfigurationManager<OpenIdConnectConfiguration>(
-            address, new OpenIdConnectConfigurationRetriever(), new HttpDocumentRetriever { RequireHttps = !new Uri(address).IsLoopback });
+            address,
+            new OpenIdConnectConfigurationRetriever(),
+            new HttpDocumentRetriever(Http) { RequireHttps = !new Uri(address).IsLoopback })
+        {
+            // By default, a key that the issuer has withdrawn stays valid for up to 13 hours.
+            UseLastKnownGoodConfiguration = false,
+            AutomaticRefreshInterval = TimeSpan.FromMinutes(5),
+            RefreshInterval = TimeSpan.FromSeconds(30),
+        };
     }
 
     public BaseConfigurationManager Documents { get; }

@@ -14,11 +14,13 @@ internal sealed partial class TokenValidator
     private readonly TokenValidationParameters _parameters;
     private readonly TokenIssuer? _issuer;
     private readonly string _roleClaim;
+    private readonly ILogger _logger;
+    private string? _issuerProblem;
 
     /// <exception cref="InvalidConfigurationException">The key file is missing or unusable.</exception>
     public TokenValidator(AdminApiSection section, ILogger logger)
     {
-        _roleClaim = section.JwtRoleClaim;
+        (_roleClaim, _logger) = (section.JwtRoleClaim, logger);
         _issuer = section.JwtAuthority.Length > 0 ? new TokenIssuer(section.JwtAuthority) : null;
         _parameters = new TokenValidationParameters
         {
@@ -45,7 +47,11 @@ internal sealed partial class TokenValidator
         {
             (document, string problem) = await _issuer.FetchAsync().ConfigureAwait(false);
             if (document is null)
+            {
+                if (Interlocked.Exchange(ref _issuerProblem, problem) != problem)
+                    LogNoKeys(_logger, problem);
                 return (null, AccessRole.None, $"This node can't read the keys for tokens from admin_api.jwt_authority: {problem}");
+            }
         }
 
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, _parameters).ConfigureAwait(false);
@@ -92,6 +98,9 @@ internal sealed partial class TokenValidator
         SecurityTokenNotYetValidException early => $"it is valid from {early.NotBefore:u} on.",
         _ => $"it isn't valid ({error.GetType().Name}).",
     };
+
+    [LoggerMessage(146, LogLevel.Warning, "The node refuses all tokens until it has read the keys of admin_api.jwt_authority: {Problem}")]
+    private static partial void LogNoKeys(ILogger logger, string problem);
 
     [LoggerMessage(145, LogLevel.Warning, "The node keeps the keys for tokens from before: {Problem}")]
     private static partial void LogNotReloaded(ILogger logger, string problem);

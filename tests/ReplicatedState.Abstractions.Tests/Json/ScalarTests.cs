@@ -36,6 +36,7 @@ public sealed class ScalarTests
     [InlineData("TimeOnly", "\"00:00\"", "00")]
     [InlineData("TimeOnly", "\"00:00:00.000000199\"", "01")]
     [InlineData("TimeSpan", "\"00:00:00.0000001\"", "01")]
+    [InlineData("TimeSpan", "\"0.00:00:00.000000199\"", "01")]
     [InlineData("Uri", "\"/a\"", "9202A22F61")]
     [InlineData("Uri", "\"ab:c\"", "9201A461623A63")]
     [InlineData("Version", "\"1.2\"", "920102")]

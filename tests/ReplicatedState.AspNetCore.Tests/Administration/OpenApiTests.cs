@@ -25,6 +25,7 @@ public sealed class OpenApiTests
 
         string status = paths.GetProperty("/consensus/status").GetRawText();
         Assert.Contains("\"match_index\"", status, StringComparison.Ordinal);
+        Assert.Contains("\"ambiguous\"", status, StringComparison.Ordinal);
         Assert.DoesNotContain("$ref", status, StringComparison.Ordinal);
 
         JsonElement sell = BodyOf(paths.GetProperty("/consensus/apply").GetProperty("post")).GetProperty("anyOf").EnumerateArray()

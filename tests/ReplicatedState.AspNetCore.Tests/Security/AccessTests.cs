@@ -153,7 +153,7 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
     }
 
     [Fact]
-    public async Task An_issuer_that_is_away_is_named_as_the_cause_and_its_next_key_works_at_once()
+    public async Task An_issuer_that_is_away_is_named_as_the_cause_and_its_next_key_replaces_the_last_at_once()
     {
         using var key = RSA.Create(2048);
         using var next = RSA.Create(2048);
@@ -169,6 +169,8 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
             Assert.Equal(HttpStatusCode.OK, (await ReadAsync(key)).Status);
         await using (WebApplication issuer = await IssuerAsync(authority, next))
             Assert.Equal(HttpStatusCode.OK, (await ReadAsync(next)).Status);
+        Assert.Equal(HttpStatusCode.Unauthorized, (await ReadAsync(key)).Status);
+        await cluster.WarnedAsync("refuses all tokens");
 
         Task<(HttpStatusCode Status, string Body)> ReadAsync(RSA signer) =>
             PostAsync(cluster, 0, "read", "Authorization", $"Bearer {Token(signer, authority, "ledger", "viewer")}");

@@ -48,14 +48,14 @@ internal static class TimeText
     public static string Format(TimeOnly value) => value.ToString("HH:mm:ss.FFFFFFF", CultureInfo.InvariantCulture);
 
     public static bool TryParse(string text, out TimeSpan value) =>
-        TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out value);
+        TimeSpan.TryParseExact(InTicks(text), "c", CultureInfo.InvariantCulture, out value);
 
     public static string Format(TimeSpan value) => value.ToString("c", CultureInfo.InvariantCulture);
 
     /// <summary>Cuts a fraction of a second to the seven digits that .NET has. Go and Java send nine.</summary>
     private static string InTicks(string text)
     {
-        int first = text.IndexOf('.', StringComparison.Ordinal) + 1;
+        int first = text.LastIndexOf('.') + 1;
         int digits = text.AsSpan(first).IndexOfAnyExceptInRange('0', '9') is >= 0 and int end ? end : text.Length - first;
         return first > 0 && digits > 7 ? text.Remove(first + 7, digits - 7) : text;
     }
