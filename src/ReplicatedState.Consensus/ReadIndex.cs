@@ -171,6 +171,9 @@ public sealed partial class RaftCore
             }
             else
             {
+                // The Append with this commit index may wait behind later entries. An entry of the leader's term proves an equal log.
+                if (_log.Holds(new LogPosition(m.Log.Index, m.Term)))
+                    CommitThrough(m.Log.Index);
                 _out.Reads.Add(new ConfirmedRead(read.Context, m.Log.Index));
                 NoteFreshness(m.Log.Index, read.AskedAtMs);
             }

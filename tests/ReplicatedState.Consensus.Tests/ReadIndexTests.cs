@@ -81,6 +81,26 @@ public sealed class ReadIndexTests
         Assert.Single(asking.Reads);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_answer_to_a_followers_read_commits_the_index_if_the_follower_has_that_entry(bool hasEntry)
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1), follower = cluster[2];
+        ulong before = follower.Status.HardState.Commit;
+        cluster.Drop = m => m.To == follower.Id && m.Kind == MessageKind.Append && (!hasEntry || m.Commit > before);
+        leader.Propose("x");
+        cluster.Settle();
+        Assert.Equal((before + 1, before), (leader.Status.HardState.Commit, follower.Status.HardState.Commit));
+
+        follower.RequestRead(Context(2, 7));
+        cluster.Settle();
+
+        Assert.Equal(before + 1, Assert.Single(follower.Reads).Index);
+        Assert.Equal(hasEntry ? before + 1 : before, follower.Status.HardState.Commit);
+    }
+
     [Fact, Trap("37")]
     public void A_new_leader_confirms_no_read_before_it_has_committed_in_its_term()
     {

@@ -5,12 +5,14 @@ using System.Security.Cryptography;
 namespace ReplicatedState.Benchmarks.Comparison;
 
 /// <summary>The calls that a system answered in some time, and the CPU time that they took in all its nodes and in this process.</summary>
-internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpan Generator)
+/// <remarks><c>Beside</c> counts the writes beside the reads of a step. The CPU times include them.</remarks>
+internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpan Generator, long Beside = 0)
 {
     private const int ClientsPerConnection = 64;
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(0.25);
-    private static readonly byte[] Value = RandomNumberGenerator.GetBytes(
-        int.Parse(Environment.GetEnvironmentVariable("BYTES") ?? "256", CultureInfo.InvariantCulture));
+    private static readonly byte[] Value = RandomNumberGenerator.GetBytes(Setting("BYTES", 256));
+    private static readonly int Writers = Setting("WRITERS", 0);
+    private static readonly bool ReadsAtFollower = Setting("FOLLOWER", 0) != 0;
 
     /// <summary>Larger values have fewer keys, so that the state keeps its size.</summary>
     public static string[] Keys { get; } =
@@ -24,13 +26,31 @@ internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpa
 
     public double GeneratorUs => Generator.TotalMicroseconds / Calls;
 
-    public static Load operator +(Load one, Load other) =>
-        new(one.Calls + other.Calls, one.Time + other.Time, one.Servers + other.Servers, one.Generator + other.Generator);
+    public static Load operator +(Load one, Load other) => new(
+        one.Calls + other.Calls,
+        one.Time + other.Time,
+        one.Servers + other.Servers,
+        one.Generator + other.Generator,
+        one.Beside + other.Beside);
 
     public static async Task<Load> MeasureAsync(Cluster cluster, Step step, TimeSpan duration)
     {
         int leader = await cluster.FindLeaderAsync(step);
-        INode[] nodes = [.. Enumerable.Range(0, step.Clients).Chunk(ClientsPerConnection).Select(_ => cluster.Connect(leader, step))];
+        if (step.Operation == Operation.Writes)
+            return await MeasureAsync(cluster, leader, step, duration);
+        Task<Load> writes = Writers == 0
+            ? Task.FromResult(None)
+            : MeasureAsync(cluster, leader, step with { Operation = Operation.Writes, Clients = Writers }, duration);
+        Load reads = await MeasureAsync(cluster, ReadsAtFollower ? (leader + 1) % cluster.Processes.Length : leader, step, duration);
+        return reads with { Beside = (await writes).Calls };
+    }
+
+    private static int Setting(string name, int unset) =>
+        Environment.GetEnvironmentVariable(name) is { Length: > 0 } text ? int.Parse(text, CultureInfo.InvariantCulture) : unset;
+
+    private static async Task<Load> MeasureAsync(Cluster cluster, int asked, Step step, TimeSpan duration)
+    {
+        INode[] nodes = [.. Enumerable.Range(0, step.Clients).Chunk(ClientsPerConnection).Select(_ => cluster.Connect(asked, step))];
         long answered = 0, failed = 0;
         bool isOver = false;
         Task clients = Task.WhenAll(Enumerable.Range(0, step.Clients).Select(i => Task.Run(() => CallAsync(nodes[i % nodes.Length]))));

@@ -47,6 +47,8 @@ for (int round = 1; round <= rounds; round++)
         {
             loads.Add((step, cluster, load));
             table.Add(step.ToString(), cluster, load.PerSecond);
+            if (load.Beside > 0)
+                table.Add($"writes beside {step}", cluster, load.Beside / load.Time.TotalSeconds);
             Console.Error.WriteLine(
                 $"round {round} of {rounds}, {step}, {cluster.Name}: {load.PerSecond:F0}/s, "
                 + $"CPU {load.ServerUs:F0} µs in the nodes and {load.GeneratorUs:F0} µs in the generator");

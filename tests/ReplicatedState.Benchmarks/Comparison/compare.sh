@@ -3,6 +3,7 @@
 # Usage: [SYSTEMS="grpc tcp etcd"] [ROWS=writes] [STEPS="16 256"] [SECS=2] [BYTES=256] [PROFILE=tcp] [TMPDIR=/var/tmp] compare.sh [rounds]
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
+# WRITERS=16 adds clients that write during the rows of reads, and FOLLOWER=1 sends the reads to a follower.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
 # direct (journal, with a session in place of the client) and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail

@@ -166,6 +166,20 @@ public sealed class ReadModeTests
         Assert.Contains($"before this node had applied what the session has seen: {index}", session.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_follower_that_has_the_entries_and_is_slow_to_apply_them_sends_reads_to_the_leader_too()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        follower.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        Add(cluster, 5);
+
+        TestCall call = follower.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => call.IsComplete, withinMs: 300);
+
+        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+    }
+
     [Theory]
     [InlineData(ConsistencyLevel.Linearizable)]
     [InlineData(ConsistencyLevel.Lease)]

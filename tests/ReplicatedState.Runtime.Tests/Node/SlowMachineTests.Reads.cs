@@ -51,6 +51,29 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void Commands_get_as_much_of_the_workers_time_as_slow_queries()
+    {
+        TestCluster cluster = OneNode();
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1000);
+        TestCall[] commands = [.. Enumerable.Range(0, 100).Select(_ => cluster.Leader.Command(Tally.Add("a", 1)))];
+        TestCall[] readers = [.. Enumerable.Range(0, 20).Select(_ => Ask())];
+        int queries = 0;
+
+        cluster.RunUntil(() => AskAgain() && commands.All(static command => command.IsComplete), withinMs: 5000);
+
+        Assert.InRange(queries, 20, 150);
+
+        TestCall Ask() => cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
+
+        bool AskAgain()
+        {
+            foreach (ref TestCall reader in readers.AsSpan())
+                (reader, queries) = reader.IsComplete ? (Ask(), queries + 1) : (reader, queries);
+            return true;
+        }
+    }
+
+    [Fact]
     public void Local_queries_move_to_the_worker_for_a_while_after_two_slow_ones_in_a_row()
     {
         TestCluster cluster = OneNode();

@@ -20,8 +20,11 @@ public sealed class SnapshotRestoreTests
         Assert.Equal(1, local.Number);
         TestCall add = cluster.Leader.Command(Tally.Add("k1", 1));
         cluster.RunUntil(() => add.IsComplete && straggler.Group()!.LastIndex >= add.Index);
-        TestCall linearizable = straggler.Query(Tally.TotalOf("k1"));
+        TestCall redirected = straggler.Query(Tally.TotalOf("k1"));
         cluster.RunFor(3000);
+        Assert.Equal(ReplyStatus.NotLeader, redirected.Status);
+        TestCall linearizable = straggler.Query(Tally.TotalOf("k1"));
+        cluster.RunFor(100);
         Assert.False(linearizable.IsComplete);
         Assert.True(straggler.Group()!.Commit >= add.Index, "it keeps replicating and advancing its commit index");
         Assert.Equal(restoring.Applied, straggler.Group()!.Applied);

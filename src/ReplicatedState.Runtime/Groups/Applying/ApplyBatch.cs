@@ -12,7 +12,10 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class ApplyBatch(Queries queries, Completions completions, IClock clock) : MachineTask
 {
-    /// <summary>The worker reports back after applying for this long. A single command may take longer.</summary>
+    /// <summary>
+    /// The worker reports back after applying for this long, or as long as its queries took, so that they can't starve the
+    /// commands. A single command may take longer.
+    /// </summary>
     private const long SliceUsMax = 1_000;
 
     private const int EntriesMax = 256;
@@ -76,7 +79,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <inheritdoc/>
     public override void Run()
     {
-        AnswerQueries();
+        long queriesUs = AnswerQueries();
         if (_count == 0)
             return;
         GatedMachine machine = Machine!;
@@ -85,7 +88,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             try
             {
                 machine.TryBarQueries(Timeout.Infinite);
-                ApplySlice(machine.Machine);
+                ApplySlice(machine.Machine, Math.Max(SliceUsMax, queriesUs));
             }
             finally
             {
@@ -179,7 +182,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         Clear();
     }
 
-    private void ApplySlice(GroupMachine machine)
+    private void ApplySlice(GroupMachine machine, long sliceUs)
     {
         long began = clock.MonotonicUs;
         long stretchBegan = began;
@@ -190,14 +193,15 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);
             if (_applied.Count % ApplyLoop.StretchEntries == 0)
                 stretchBegan = now;
-            if (now - began >= SliceUsMax || _applied.OrdersStateHash)
+            if (now - began >= sliceUs || _applied.OrdersStateHash)
                 break;
         }
     }
 
-    private void AnswerQueries()
+    /// <summary>Returns how long that took.</summary>
+    private long AnswerQueries()
     {
-        long began = clock.MonotonicUs;
+        long first = clock.MonotonicUs, began = first;
         while (NextQuery() is { } query)
         {
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
@@ -213,6 +217,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
                 LongestQueryUs = Math.Max(LongestQueryUs, now - began);
             began = now;
         }
+
+        return began - first;
     }
 
     private void Hold(NodeRequest query, in ConfirmedRead read)

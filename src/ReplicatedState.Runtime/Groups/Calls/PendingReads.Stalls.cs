@@ -3,38 +3,35 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
-// Confirmed queries at a follower that lacks entries for long: it catches up, was removed, waits for a snapshot, has lost its lane for
-// entries, or its disk hangs.
+// Confirmed queries at a follower that is behind for long: it catches up, was removed, waits for a snapshot, has lost its lane for
+// entries, or its disk or its machine hangs.
 internal sealed partial class PendingReads
 {
-    /// <summary>Sends queries that need more entries to the leader, once one of them has waited for an election timeout.</summary>
-    public void RedirectStalled(RaftCore core, long nowMs)
+    /// <summary>Sends queries that need a later state to the leader, once one of them has waited for an election timeout.</summary>
+    public void RedirectStalled(RaftCore core, ulong applied, long nowMs)
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
             return;
-
-        // Only entries that are durable here are applied.
-        ulong commit = Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
         bool isOverdue = false;
         foreach (ReadBatch batch in _asked)
         {
-            if (IsBeyond(batch, commit))
-                isOverdue |= nowMs - (batch.LacksEntriesSinceMs ??= nowMs) >= node.Options.Raft.ElectionTimeoutMaxMs;
+            if (IsBeyond(batch, applied))
+                isOverdue |= nowMs - (batch.BehindSinceMs ??= nowMs) >= node.Options.Raft.ElectionTimeoutMaxMs;
         }
 
         if (isOverdue)
-            RedirectBeyond(commit);
+            RedirectBeyond(applied);
     }
 
-    private static bool IsBeyond(ReadBatch batch, ulong commit) => batch.Confirmed is not null && !batch.IsReady(commit);
+    private static bool IsBeyond(ReadBatch batch, ulong applied) => batch.Confirmed is not null && !batch.IsReady(applied);
 
     /// <summary>Watches stay: a backup or a migration's trial waits with one for this node's own state.</summary>
-    private void RedirectBeyond(ulong commit)
+    private void RedirectBeyond(ulong applied)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
         {
             ReadBatch batch = _asked[at];
-            if (!IsBeyond(batch, commit))
+            if (!IsBeyond(batch, applied))
                 continue;
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {

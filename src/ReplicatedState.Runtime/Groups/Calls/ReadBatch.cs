@@ -29,8 +29,8 @@ internal sealed class ReadBatch
     /// <summary>True while the question waits for the end of a transfer of leadership, to be asked again.</summary>
     public bool IsHeld { get; set; }
 
-    /// <summary>When a follower first found that it lacks entries for the queries; null if it hasn't.</summary>
-    public long? LacksEntriesSinceMs { get; set; }
+    /// <summary>When a follower first found that its state is too old for the queries; null if it hasn't.</summary>
+    public long? BehindSinceMs { get; set; }
 
     /// <summary>The queries.</summary>
     public List<NodeRequest> Queries { get; } = [];
@@ -68,6 +68,6 @@ internal sealed class ReadBatch
         EntryTerm = 0;
         NeedsWorker = false;
         IsHeld = false;
-        LacksEntriesSinceMs = null;
+        BehindSinceMs = null;
     }
 }
