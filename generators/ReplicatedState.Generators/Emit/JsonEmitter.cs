@@ -132,10 +132,12 @@ internal static class JsonEmitter
         known ??= isLeftToDecoder ? null : member.PortableInitializer;
 
         // The member refuses null, so only the decoder can pass it to the constructor, and does so for a missing last member.
+        // A plain constructor, which has no creation of its own, would store it.
         if (member is { DefaultValue: "default!", Role: MemberRole.Constructor, Type.IsNullable: false })
         {
             bool isLast = type.IsNamed || member == type.Members[type.Members.Count - 1];
-            return NewMember(type.IsNamed ? member.Key : member.Name, member.Type, write: null, mayBeLeftOut: isLast);
+            bool mayBeLeftOut = isLast && type.Creation is { OwnOrder.Count: 0 };
+            return NewMember(type.IsNamed ? member.Key : member.Name, member.Type, write: null, mayBeLeftOut);
         }
 
         string? write = known is not null ? WriteDefault(member.Type, member.TypeName, known, codecs)

@@ -41,7 +41,7 @@ internal static class ConstructedValue
 
     /// <summary>Assignments in an initializer concern another object.</summary>
     private static IEnumerable<ExpressionSyntax> AssignedBy(IMethodSymbol constructor, ISymbol member) => constructor
-        .CodeReferences()
+        .DeclaringSyntaxReferences
         .Select(static reference => reference.GetSyntax())
         .OfType<ConstructorDeclarationSyntax>()
         .SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>())
@@ -78,7 +78,7 @@ internal static class ConstructedValue
 
     private static IEnumerable<Call> CallsOf(IMethodSymbol constructor)
     {
-        SyntaxNode? syntax = constructor.CodeReferences().FirstOrDefault()?.GetSyntax();
+        SyntaxNode? syntax = constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
         ConstructorInitializerSyntax? initializer = (syntax as ConstructorDeclarationSyntax)?.Initializer;
         ArgumentListSyntax? list = initializer?.ArgumentList
             ?? ((syntax as TypeDeclarationSyntax)?.BaseList?.Types.FirstOrDefault() as PrimaryConstructorBaseTypeSyntax)?.ArgumentList;

@@ -30,6 +30,8 @@ internal sealed class CustomWarnings
             return;
         foreach (ITypeSymbol argument in constructed.TypeArguments)
             Visit(argument);
+        for (INamedTypeSymbol? around = constructed.ContainingType; around is not null; around = around.ContainingType)
+            around.TypeArguments.ToList().ForEach(Visit);
 
         // The members of a constructed type can lead to ever new ones, as Result<U> Map<U>() does.
         INamedTypeSymbol named = constructed.OriginalDefinition;

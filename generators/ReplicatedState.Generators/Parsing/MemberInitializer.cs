@@ -47,7 +47,7 @@ internal static class MemberInitializer
         for (INamedTypeSymbol? parent = constructor.ContainingType.BaseType; parent is not null; parent = parent.BaseType)
             constructors.AddRange(parent.InstanceConstructors);
         return constructors
-            .SelectMany(static each => each.CodeReferences())
+            .SelectMany(static each => each.DeclaringSyntaxReferences)
             .Select(static reference => reference.GetSyntax())
             .OfType<ConstructorDeclarationSyntax>()
             .Where(static syntax => syntax.ExpressionBody is not null || syntax.Body is { Statements.Count: > 0 });

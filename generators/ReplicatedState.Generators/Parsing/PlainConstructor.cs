@@ -121,5 +121,5 @@ internal static class PlainConstructor
         constructor.Parameters.Length == 1
         && SymbolEqualityComparer.Default.Equals(constructor.Parameters[0].Type, constructor.ContainingType);
 
-    private static SyntaxNode? SyntaxOf(IMethodSymbol constructor) => constructor.CodeReferences().FirstOrDefault()?.GetSyntax();
+    private static SyntaxNode? SyntaxOf(IMethodSymbol constructor) => constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax();
 }

@@ -168,7 +168,7 @@ internal static class StateParser
 
     private static IEnumerable<AssignmentExpressionSyntax> ConstructorAssignments(INamedTypeSymbol machine, ISymbol member) =>
         machine.InstanceConstructors
-            .SelectMany(static constructor => constructor.CodeReferences())
+            .SelectMany(static constructor => constructor.DeclaringSyntaxReferences)
             .Select(static reference => reference.GetSyntax())
             .OfType<ConstructorDeclarationSyntax>()
             .SelectMany(static constructor => constructor.DescendantNodes().OfType<AssignmentExpressionSyntax>())

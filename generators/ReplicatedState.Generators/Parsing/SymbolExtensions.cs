@@ -45,6 +45,7 @@ internal static class SymbolExtensions
     public static bool HasAttribute(this ISymbol symbol, string metadataName) => symbol.FindAttribute(metadataName) is not null;
 
     /// <summary>The declarations with the code of a method. A partial one has none in the part that its type lists.</summary>
+    /// <remarks>Not for what decides an encoding: released programs were compiled as if a partial constructor were empty.</remarks>
     public static ImmutableArray<SyntaxReference> CodeReferences(this IMethodSymbol method) =>
         (method.PartialImplementationPart ?? method).DeclaringSyntaxReferences;
 

@@ -167,6 +167,24 @@ public sealed class ReadModeTests
     }
 
     [Fact]
+    public void A_follower_that_has_lost_its_leader_keeps_a_confirmed_read_until_it_has_applied_the_entries()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        follower.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        Add(cluster, 5);
+        TestCall call = follower.Query(Tally.TotalOf("a"));
+        cluster.RunFor(10);
+        cluster.Network.Judge = (_, _, _, _) => FrameFate.Lost;
+
+        cluster.RunFor(1000);
+        follower.Actors.Release();
+        cluster.RunUntil(() => call.IsComplete);
+
+        Assert.Equal(5, call.Number);
+    }
+
+    [Fact]
     public void A_follower_that_has_the_entries_and_is_slow_to_apply_them_sends_reads_to_the_leader_too()
     {
         TestCluster cluster = TestCluster.Formed(3);

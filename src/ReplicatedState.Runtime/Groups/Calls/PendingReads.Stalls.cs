@@ -12,6 +12,10 @@ internal sealed partial class PendingReads
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
             return;
+
+        // Without a leader to ask instead, queries wait for the entries that this node can apply: those that are durable here.
+        if (core.Status.Leader.IsNone)
+            applied = Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
         bool isOverdue = false;
         foreach (ReadBatch batch in _asked)
         {
