@@ -27,6 +27,7 @@ public sealed class StatusTests
             status.GetProperty("groups").EnumerateArray().Select(static group => group.GetProperty("name").GetString()));
         Assert.Equal(
             1, status.GetProperty("cluster").GetProperty("nodes")[0].GetProperty("machine_versions").GetProperty("counter").GetInt32());
+        Assert.Equal("voter", status.GetProperty("cluster").GetProperty("nodes")[0].GetProperty("standing").GetString());
         JsonElement stats = status.GetProperty("stats");
         Assert.True(stats.GetProperty("log_bytes").GetInt64() > 0);
         Assert.Equal(0UL, stats.GetProperty("lag").GetUInt64());

@@ -241,9 +241,11 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
             Audience = audience,
             Expires = DateTime.UtcNow.AddMinutes(5),
             Claims = claims,
-            SigningCredentials = new SigningCredentials(new RsaSecurityKey(key), SecurityAlgorithms.RsaSha256),
+            SigningCredentials = new SigningCredentials(new RsaSecurityKey(key) { KeyId = IdOf(key) }, SecurityAlgorithms.RsaSha256),
         });
     }
+
+    private static string IdOf(RSA key) => Convert.ToHexString(SHA256.HashData(key.ExportRSAPublicKey()))[..8];
 
     private static async Task<WebApplication> IssuerAsync(string address, RSA key)
     {
@@ -255,7 +257,10 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
         issuer.MapGet("/.well-known/openid-configuration", () => Results.Text(
             $$"""{ "issuer": "{{address}}", "jwks_uri": "{{address}}/keys" }""", "application/json"));
         issuer.MapGet("/keys", () => Results.Text(
-            $$"""{ "keys": [{ "kty": "RSA", "n": "{{Base64UrlEncoder.Encode(known.Modulus)}}", "e": "{{Base64UrlEncoder.Encode(known.Exponent)}}" }] }""",
+            $$"""
+            { "keys": [{ "kty": "RSA", "kid": "{{IdOf(key)}}",
+              "n": "{{Base64UrlEncoder.Encode(known.Modulus)}}", "e": "{{Base64UrlEncoder.Encode(known.Exponent)}}" }] }
+            """,
             "application/json"));
         await issuer.StartAsync();
         return issuer;

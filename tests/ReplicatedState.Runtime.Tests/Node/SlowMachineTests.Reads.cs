@@ -54,23 +54,27 @@ public sealed partial class SlowMachineTests
     public void Commands_get_as_much_of_the_workers_time_as_slow_queries()
     {
         TestCluster cluster = OneNode();
-        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1000);
-        TestCall[] commands = [.. Enumerable.Range(0, 100).Select(_ => cluster.Leader.Command(Tally.Add("a", 1)))];
-        TestCall[] readers = [.. Enumerable.Range(0, 20).Select(_ => Ask())];
-        int queries = 0;
+        int commands = 0, queries = 0;
 
-        cluster.RunUntil(() => AskAgain() && commands.All(static command => command.IsComplete), withinMs: 5000);
-
-        Assert.InRange(queries, 20, 150);
-
-        TestCall Ask() => cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
-
-        bool AskAgain()
+        // After two slow ones, local queries go to the worker. Unlike linearizable ones, they wait for no command.
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 100_000);
+        for (int i = 0; i < 12; i++)
+            Ask();
+        HookedTally.Hook = call =>
         {
-            foreach (ref TestCall reader in readers.AsSpan())
-                (reader, queries) = reader.IsComplete ? (Ask(), queries + 1) : (reader, queries);
-            return true;
-        }
+            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1000);
+            commands += call == "apply" ? 1 : 0;
+            if (call == "query" && commands < 50 && ++queries < 1000)
+                Ask();
+        };
+        for (int i = 0; i < 50; i++)
+            cluster.Leader.Command(Tally.Add("a", 1));
+
+        cluster.RunUntil(() => commands == 50);
+
+        Assert.InRange(queries, 10, 100);
+
+        void Ask() => cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
     }
 
     [Fact]
