@@ -59,7 +59,7 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
         using var proxy = new SilencingProxy(host.Port);
         using var loggers = new LoggerFactory([host.Log]);
         var options = new ReplicatedStateClientOptions { Endpoints = { proxy.Address }, KeepAliveTimeout = TimeSpan.FromSeconds(2) };
-        (options.AttemptTimeout, options.CallTimeout) = (2 * Wait.Limit, 4 * Wait.Limit);
+        (options.ConnectTimeout, options.AttemptTimeout, options.CallTimeout) = (Wait.Limit, 2 * Wait.Limit, 4 * Wait.Limit);
         await using var client = new ReplicatedStateClient(options, loggers);
         (await client.Machine().QueryAsync(Call.Of([1]), default, default)).Dispose();
         await host.LoggedAsync($"is open ({Transport})");

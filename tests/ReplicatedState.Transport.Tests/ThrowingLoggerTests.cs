@@ -18,7 +18,7 @@ public abstract class ThrowingLoggerTests(bool isTcp) : EveryTransport(isTcp)
     public async Task A_client_whose_logger_throws_gets_its_replies()
     {
         await using NodeHost host = await StartAsync(ScriptedNode.Echo());
-        await using var endpoint = new GrpcEndpoint(host.Address, new ReplicatedStateClientOptions(), new FullLog<GrpcEndpoint>());
+        await using var endpoint = new GrpcEndpoint(host.Address, new() { ConnectTimeout = Wait.Limit }, new FullLog<GrpcEndpoint>());
 
         EndpointReply reply = await endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Query, Timeout = Wait.Limit }, default);
 

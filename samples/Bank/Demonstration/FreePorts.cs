@@ -12,17 +12,18 @@ namespace BankSample.Demonstration;
 internal static class FreePorts
 {
     private const int Lowest = 10_000;
+    private const int Highest = 20_000;
 
     /// <summary>Returns a number of different ports that are free at this moment.</summary>
     public static int[] Find(int count)
     {
-        int ephemeral = FirstEphemeralPort();
+        int end = Math.Min(FirstEphemeralPort(), Highest);
         var ports = new List<int>(count);
         for (int attempt = 0; ports.Count < count; attempt++)
         {
             if (attempt > 10_000)
-                throw new InvalidOperationException($"Found only {ports.Count} of {count} free ports between {Lowest} and {ephemeral}.");
-            int port = Random.Shared.Next(Lowest, ephemeral);
+                throw new InvalidOperationException($"Found only {ports.Count} of {count} free ports between {Lowest} and {end}.");
+            int port = Random.Shared.Next(Lowest, end);
             if (!ports.Contains(port) && IsFree(port))
                 ports.Add(port);
         }

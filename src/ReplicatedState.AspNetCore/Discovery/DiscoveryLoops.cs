@@ -21,9 +21,6 @@ internal sealed partial class DiscoveryLoops(
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Short, because the node transfers its leadership afterwards, and a registration expires anyway.</summary>
-    private static readonly TimeSpan DeregisterTimeout = TimeSpan.FromSeconds(2);
-
     private readonly ConcurrentDictionary<string, string> _failures = new();
 
     public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
@@ -59,9 +56,9 @@ internal sealed partial class DiscoveryLoops(
         }
     }
 
-    public async Task DeregisterAsync(string nodeId)
+    public async Task DeregisterAsync(string nodeId, TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(DeregisterTimeout, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         try
         {
             await provider.DeregisterAsync(nodeId, limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);

@@ -13,6 +13,9 @@ internal sealed partial class DiscoveryService(
 {
     private readonly DiscoverySection _options = configuration.Options.Discovery;
 
+    /// <summary>Short, because the node transfers its leadership afterwards, and a registration expires anyway.</summary>
+    public TimeSpan DeregisterTimeout { get; set; } = TimeSpan.FromSeconds(2);
+
     /// <summary>Does nothing: the provider has been running since <see cref="StartWithNodeAsync"/>.</summary>
     public override Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -46,7 +49,7 @@ internal sealed partial class DiscoveryService(
         var loops = new DiscoveryLoops(builtIn ?? custom!, node.RunningParts.Addresses, _options, TimeProvider.System, logger);
         await Task.WhenAll(loops.KeepRegisteredAsync(configuration.NodeName, address, stoppingToken), loops.KeepListingAsync(stoppingToken))
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // they end only by cancellation
-        await loops.DeregisterAsync(configuration.NodeName).ConfigureAwait(false);
+        await loops.DeregisterAsync(configuration.NodeName, DeregisterTimeout).ConfigureAwait(false);
     }
 
     [LoggerMessage(

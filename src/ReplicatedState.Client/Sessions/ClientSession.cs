@@ -40,10 +40,13 @@ internal sealed class ClientSession(ulong id)
     /// <summary>True if no call uses the session.</summary>
     public bool IsIdle => _acknowledgedUpTo == _last;
 
-    /// <summary>Assigns the next sequence number. Returns false if the session is retired or its window is full.</summary>
+    /// <summary>False if the session is retired or its window is full.</summary>
+    public bool HasRoom => !IsRetired && _last - _acknowledgedUpTo < Window;
+
+    /// <summary>Assigns the next sequence number, if the session has room.</summary>
     public bool TryTake(out ulong sequence)
     {
-        if (IsRetired || _last - _acknowledgedUpTo >= Window)
+        if (!HasRoom)
         {
             sequence = 0;
             return false;

@@ -118,6 +118,8 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
         {
             if (_opening is { IsCompleted: false })
                 return _opening;
+            if (_sessions.Exists(static session => session.HasRoom))
+                return Task.CompletedTask; // an opening has ended since the caller looked
             if (_sessions.Count >= SessionsMax)
                 throw new OverloadedException(
                     $"The client has {SessionsMax} sessions with {ClientSession.Window} unanswered commands each, and can't open more: "

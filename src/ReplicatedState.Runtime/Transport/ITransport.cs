@@ -44,7 +44,8 @@ public interface IPeerDialler
     /// <summary>Writes the greeting, the first message of the stream.</summary>
     void WriteHello(Lane lane, IBufferWriter<byte> into);
 
-    /// <summary>Handles the answer to the greeting. Frames can be sent once both sides have accepted the stream.</summary>
+    /// <summary>Handles the answer to the greeting.</summary>
+    /// <remarks>The lane may take frames during the call. It sends them only if both sides accept the stream.</remarks>
     /// <returns>True to accept the answer. False closes the stream, and the link dials again later.</returns>
     bool OnWelcome(Lane lane, ReadOnlySequence<byte> welcome);
 

@@ -48,15 +48,23 @@ internal sealed class TcpAcceptedStream(ConnectionContext connection, Connection
     /// <summary>Tells the dialler why the stream ends, if it still listens. The server closes the connection afterwards.</summary>
     public async Task EndAsync(Status status)
     {
-        await using ITimer timeout = TimeProvider.System.CreateTimer(_ => Abort(), null, EndTimeout, Timeout.InfiniteTimeSpan);
+        // Only a write that waits is timed. A pause of this process says nothing about the dialler.
+        Task ending = WriteEndAsync(status);
+        await using ITimer? timeout =
+            ending.IsCompleted ? null : TimeProvider.System.CreateTimer(_ => Abort(), null, EndTimeout, Timeout.InfiniteTimeSpan);
+        await ending.ConfigureAwait(false);
+    }
+
+    protected override void Abort() => connection.Abort();
+
+    private async Task WriteEndAsync(Status status)
+    {
         if (!_hasSentHeaders)
             await WriteHeadersAsync([]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await WriteControlAsync(TcpFrameKind.End, TcpProtocol.Encode(status), CancellationToken.None)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopWritingAsync().ConfigureAwait(false);
     }
-
-    protected override void Abort() => connection.Abort();
 
     /// <summary>Presents connection and headers as a request, so that one guard decides about gRPC and TCP.</summary>
     private DefaultHttpContext Describe()

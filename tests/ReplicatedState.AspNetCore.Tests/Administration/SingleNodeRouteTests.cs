@@ -15,6 +15,13 @@ public sealed class SingleNodeRouteTests : IAsyncLifetime
     {
         _node = await ShopNode.StartAsync();
         await _node.ApplyAsync("""{"type": "Receive", "payload": {"article": "ink", "count": 5}}""");
+        await Eventually.HoldsAsync("readiness", IsReadyAsync, static () => "");
+
+        async Task<bool> IsReadyAsync()
+        {
+            using HttpResponseMessage answer = await _node.GetAsync("/consensus/health/ready");
+            return answer.IsSuccessStatusCode;
+        }
     }
 
     public async Task DisposeAsync() => await _node.DisposeAsync();

@@ -17,7 +17,7 @@ public sealed class ConsulDiscoveryTests
         await trio.AssertOneClusterAsync();
         consul.Reset();
         await trio.HoldsAsync("three services", () => consul.Services == 3);
-        await trio.StopAsync();
+        await trio.StopPatientlyAsync();
         await trio.HoldsAsync("no service", () => consul.Services == 0);
     }
 

@@ -1,4 +1,6 @@
+using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Tests.Observability;
+using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 
 namespace ReplicatedState.AspNetCore.Tests.Discovery;
@@ -40,6 +42,14 @@ internal sealed class DiscoveredTrio : IAsyncDisposable
     }
 
     public Task StopAsync() => Task.WhenAll(Nodes.Select(static node => node.StopAsync()));
+
+    /// <summary>Stops the nodes, and lets them deregister even if the computer is busy.</summary>
+    public Task StopPatientlyAsync()
+    {
+        foreach (ObservedNode node in Nodes)
+            node.Get<DiscoveryService>().DeregisterTimeout = Eventually.Patience;
+        return StopAsync();
+    }
 
     /// <summary>Writes through one node, and reads through all.</summary>
     public async Task AssertOneClusterAsync(long before = 0)

@@ -20,7 +20,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
         {
             await trio.StartAsync();
             await trio.AssertOneClusterAsync();
-            await trio.StopAsync();
+            await trio.StopPatientlyAsync();
             using var reader = new EtcdDiscovery(_options);
             await trio.Nodes[0].HoldsAsync("no key", async () => (await reader.FindAsync(default)).Count == 0);
         }

@@ -25,7 +25,7 @@ public sealed class LiveConsulTests : IDisposable
 
         await trio.StartAsync();
         await trio.AssertOneClusterAsync();
-        await trio.StopAsync();
+        await trio.StopPatientlyAsync();
 
         await ListsAsync(0, consul);
     }

@@ -37,7 +37,13 @@ internal sealed class GaugeReader(ReplicatedNode node, IGaugeClient client, IClo
         using var patience = new CancellationTokenSource(Eventually.Patience);
         Task<EndpointReply>? reply;
         while ((reply = TryBegin(how, token)) is null)
+        {
             await client.LevelAsync(Gauge.Plain, cancellationToken: patience.Token);
+
+            // Waits for the machine's lock. The thread that answered may still hold it, and the next query would give up.
+            _ = node.RunningParts.Groups.Find("gauge")!.Parts.Machine.HasApplied(1);
+        }
+
         return reply;
     }
 }

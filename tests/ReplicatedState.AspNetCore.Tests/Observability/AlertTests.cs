@@ -116,7 +116,9 @@ public sealed class AlertTests : IAsyncLifetime
         (N3.Keys["backup.interval"], N3.Keys["backup.folder"]) = ("1s", folder);
         await N3.StartAsync();
         await FiresAsync("BackupFailing", N3);
-        Assert.Contains(N3.Log.Messages, line => line.Contains("A scheduled backup failed") && line.Contains(folder));
+        await N3.HoldsAsync(
+            "the cause in the log",
+            () => Task.FromResult(N3.Log.Messages.Any(line => line.Contains("A scheduled backup failed") && line.Contains(folder))));
         File.Delete(folder);
         await N3.ShowsAsync("backup_failing", 0);
         (N3.Keys["backup.interval"], N3.Keys["backup.folder"]) = ("0", "");

@@ -170,11 +170,11 @@ public sealed class MetricsTests
         await using var node = new ObservedNode("n1") { Keys = { ["observability.metrics.collection_interval"] = "1h" } };
         await node.StartAsync();
         long free = node.Computer.Free;
-        Assert.Equal(free, await node.MetricAsync("storage_free_bytes"));
+        await node.ShowsAsync("storage_free_bytes", free);
         node.Computer.Free++;
         Assert.Equal(free, await node.MetricAsync("storage_free_bytes"));
         node.Change("observability.metrics.collection_interval", "0");
-        Assert.Equal(free + 1, await node.MetricAsync("storage_free_bytes"));
+        await node.ShowsAsync("storage_free_bytes", free + 1);
 
         node.Change("observability.metrics.namespace", "my-shop");
         node.Change("observability.metrics.enable_detailed_metrics", "false");

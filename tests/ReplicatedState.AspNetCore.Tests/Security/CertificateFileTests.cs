@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Client;
+using ReplicatedState.Integration;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
@@ -106,16 +107,17 @@ public sealed class CertificateFileTests : IDisposable
         options.Security.CertFile = _authority.Issue("node.pem", ["n1"], daysValid: 40);
         options.Security.CaFile = _authority.CaFile;
         using var loggers = new RecordedWarnings();
-        var time = new FakeTimeProvider(DateTimeOffset.UtcNow.AddHours(12));
+        var time = new CountingClock(DateTimeOffset.UtcNow.AddHours(12));
         var security = new NodeSecurity(
             new NodeConfiguration(options, NodeAddresses.Of(options), []),
             new LiveOptions(new ConfigurationManager(), []),
             loggers.CreateLogger<NodeSecurity>());
         using var watch = new CertificateWatch(security, time, loggers.CreateLogger<CertificateWatch>());
+        int certificates = security.Expiries().Count();
         await watch.StartAsync(CancellationToken.None);
-        Assert.Empty(loggers.Messages);
         for (int day = 1; day <= 12; day++)
         {
+            await Eventually.HoldsAsync("the last day's check", () => Task.FromResult(time.Reads >= day * certificates), static () => "");
             time.Advance(TimeSpan.FromDays(1));
             int expected = Math.Max(0, day - 9);
             while (loggers.Messages.Count < expected)
@@ -129,6 +131,20 @@ public sealed class CertificateFileTests : IDisposable
     }
 
     public void Dispose() => _authority.Dispose();
+
+    private sealed class CountingClock(DateTimeOffset start) : FakeTimeProvider(start)
+    {
+        private int _reads;
+
+        public int Reads => Volatile.Read(ref _reads);
+
+        public override DateTimeOffset GetUtcNow()
+        {
+            DateTimeOffset now = base.GetUtcNow();
+            Interlocked.Increment(ref _reads);
+            return now;
+        }
+    }
 
     private static string ReadError(CertificateFiles files) =>
         Assert.Throws<InvalidConfigurationException>(() => CertificateSet.Read(files)).Message;

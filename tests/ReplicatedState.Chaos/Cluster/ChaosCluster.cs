@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using BankSample.Demonstration;
 using ReplicatedState.Chaos.Network;
+using ReplicatedState.Integration.Nodes;
 
 namespace ReplicatedState.Chaos.Cluster;
 
@@ -35,7 +35,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
         _clockLibrary = clockLibrary;
         Network = new FaultNetwork(packets);
         string[] names = [.. Enumerable.Range(1, count).Select(NameOf)];
-        (int Proxy, int Node, int Http)[] ports = [.. names.Select(_ => Ports())];
+        (int Proxy, int Node, int Http)[] ports = [.. names.Select(_ => TakePorts())];
         string peers = string.Join(',', names.Zip(ports, Entry));
         _nodes = [.. names.Zip(ports, (name, p) => NewNode(name, p, peers))];
         _started = count;
@@ -54,7 +54,7 @@ internal sealed class ChaosCluster : IAsyncDisposable
     public NodeProcess AddNode()
     {
         string name = NameOf(++_started);
-        (int Proxy, int Node, int Http) ports = Ports();
+        (int Proxy, int Node, int Http) ports = TakePorts();
         string peers = string.Join(',', Nodes.Select(node => Entry(node.Name, (node.ProxyPort, 0, 0))).Append(Entry(name, ports)));
         NodeProcess added = NewNode(name, ports, peers);
         lock (_lock)
@@ -195,9 +195,5 @@ internal sealed class ChaosCluster : IAsyncDisposable
     private static string Entry(string name, (int Proxy, int Node, int Http) ports) =>
         string.Create(CultureInfo.InvariantCulture, $"{name}=127.0.0.1:{ports.Proxy}");
 
-    private static (int Proxy, int Node, int Http) Ports()
-    {
-        int[] ports = FreePorts.Find(3);
-        return (ports[0], ports[1], ports[2]);
-    }
+    private static (int Proxy, int Node, int Http) TakePorts() => (Ports.Take(), Ports.Take(), Ports.Take());
 }

@@ -45,6 +45,7 @@ public sealed class LeaderTests
         await using var client = new TestClient(cluster, options => options.CallTimeout = TimeSpan.FromSeconds(10), "a:1", "b:1");
 
         Task<string> call = client.CommandAsync("x");
+        await client.AdvanceUntilAsync(() => cluster.Commands.Length >= 4, stepMs: 1); // so that the retry precedes the timeout
         await client.AdvanceUntilEndAsync(call);
 
         var error = await Assert.ThrowsAsync<NotLeaderException>(() => call);

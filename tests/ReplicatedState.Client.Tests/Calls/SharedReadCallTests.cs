@@ -117,7 +117,7 @@ public sealed class SharedReadCallTests
         await client.CommandAsync("write");
         Task<string> refused = client.QueryAsync("q");
         _reads.Settle(Reply.Of(ReplyStatus.Overloaded));
-        await client.AdvanceUntilEndAsync(refused);
+        await client.AdvanceUntilAsync(() => refused.IsCompleted, stepMs: 1); // after ten seconds the client would return
 
         Assert.Equal("done", await client.QueryAsync("q").WaitAsync(TimeSpan.FromSeconds(30)));
     }

@@ -80,7 +80,8 @@ public sealed class WatchTests
         int sent = cluster.Log.Count;
         Task<bool> next = watch.MoveNextAsync().AsTask();
         DateTimeOffset down = client.Time.GetUtcNow();
-        await client.AdvanceUntilAsync(() => client.Time.GetUtcNow() - down > TimeSpan.FromMinutes(5) && cluster.Log.Count > sent + 30);
+        await client.AdvanceUntilAsync(
+            () => client.Time.GetUtcNow() - down > TimeSpan.FromMinutes(5) && cluster.Log.Count > sent + 30, stepMs: 2000);
         Assert.False(next.IsCompleted);
         isUp = true;
         await client.AdvanceUntilEndAsync(next);

@@ -72,12 +72,13 @@ public sealed class NodeSocketTests : IDisposable
     private async Task<IPEndPoint> SilentAsync()
     {
         IPEndPoint address = Listening(backlog: 0);
-        while (true)
+        for (bool isFirst = true; ; isFirst = false)
         {
             var caller = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             _sockets.Add(caller);
             using var moment = CancellationTokenSource.CreateLinkedTokenSource(_limit.Token);
-            moment.CancelAfter(200);
+            if (!isFirst) // the first connection always fits, however long it takes
+                moment.CancelAfter(200);
             try
             {
                 await caller.ConnectAsync(address, moment.Token);

@@ -43,7 +43,7 @@ internal sealed class TestClient : IAsyncDisposable
     public Task<TimeSpan> AdvanceUntilEndAsync(Task task) => AdvanceUntilAsync(() => task.IsCompleted);
 
     /// <summary>Moves the clock until something holds, and says by how much.</summary>
-    public async Task<TimeSpan> AdvanceUntilAsync(Func<bool> holds)
+    public async Task<TimeSpan> AdvanceUntilAsync(Func<bool> holds, int stepMs = 100)
     {
         DateTimeOffset begin = Time.GetUtcNow();
         long start = Stopwatch.GetTimestamp();
@@ -51,7 +51,7 @@ internal sealed class TestClient : IAsyncDisposable
         {
             if (Stopwatch.GetElapsedTime(start) > Limit)
                 throw new TimeoutException("It never came to hold.");
-            Time.Advance(TimeSpan.FromMilliseconds(100));
+            Time.Advance(TimeSpan.FromMilliseconds(stepMs));
             await Task.Delay(1);
         }
 

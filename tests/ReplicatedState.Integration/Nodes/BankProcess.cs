@@ -10,7 +10,7 @@ namespace ReplicatedState.Integration.Nodes;
 /// </summary>
 internal sealed class BankProcess : IAsyncDisposable
 {
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(2) };
+    private static readonly HttpClient Http = new() { Timeout = Eventually.Patience };
     private readonly StringBuilder _output = new();
     private readonly Process _process;
 

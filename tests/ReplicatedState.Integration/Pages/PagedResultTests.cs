@@ -49,12 +49,14 @@ public sealed class PagedResultTests
         await table.MarkAsync();
         int before = await nodes.LeaderAsync();
         int after = (before + 1) % 3;
+        await nodes.CaughtUpAsync(after, client);
         int number = 0;
         await foreach (Row row in table.RowsAsync())
         {
             if (number == 10)
             {
                 await nodes.Admin(before).TransferLeadershipAsync(TableTrio.NameOf(after), "table");
+                Assert.Equal(after, await nodes.LeaderAsync());
                 Assert.Equal(2, await table.MarkAsync());
             }
 
@@ -62,7 +64,6 @@ public sealed class PagedResultTests
         }
 
         Assert.Equal(Rows, number);
-        Assert.Equal(after, await nodes.LeaderAsync());
     }
 
     [Fact]
@@ -74,7 +75,8 @@ public sealed class PagedResultTests
         ITableClient table = TableTrio.TableOf(all);
         await table.FillAsync(Rows, Letters);
         int lost = (await nodes.LeaderAsync() + 1) % 3;
-        await using ReplicatedStateClient client = nodes.Connect(lost, options => options.AttemptTimeout = TimeSpan.FromSeconds(2));
+        await nodes.CaughtUpAsync(lost, all);
+        await using ReplicatedStateClient client = nodes.Connect(lost);
         int number = 0;
         ResultInterruptedException interrupted = await Assert.ThrowsAsync<ResultInterruptedException>(async () =>
         {

@@ -43,6 +43,13 @@ internal sealed class TableTrio(Action<WebApplicationBuilder>? configure = null)
         return leader;
     }
 
+    /// <summary>Waits until a node has applied what a client has seen. A command returns before the followers have applied it.</summary>
+    public Task CaughtUpAsync(int node, ReplicatedStateClient client) => Eventually.HoldsAsync(
+        $"{NameOf(node)} to catch up",
+        () => Task.FromResult(
+            Admin(node).Status.Groups.Any(group => group.Name == "table" && group.Applied >= client.Machine("table").SessionToken.Index)),
+        () => "");
+
     /// <summary>A client over the network with the endpoint of one node or of all.</summary>
     public ReplicatedStateClient Connect(int? node = null, Action<ReplicatedStateClientOptions>? configure = null)
     {

@@ -131,7 +131,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
     [SkippableFact]
     public void A_read_only_server_is_waited_for()
     {
-        Options.ReconnectTimeout = TimeSpan.FromMilliseconds(100);
+        Options.ReconnectTimeout = TimeSpan.Zero; // a second attempt could fail for another cause: the first one's session
         Options.ConnectionString += ";Options=-c default_transaction_read_only=on";
         Refuses("reconnect_timeout has passed: 25006", () => Open());
     }

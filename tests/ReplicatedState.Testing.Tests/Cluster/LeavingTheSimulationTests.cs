@@ -17,7 +17,7 @@ public sealed class LeavingTheSimulationTests
         RefusedAsync("awaits something that is neither a call nor a delay", async (purse, _) =>
         {
             await purse.CoinsOfAsync("a");
-            await Task.Run(async () => await Task.Delay(50));
+            await Task.Run(async () => await Task.Delay(TimeSpan.FromHours(1)));
         });
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class LeavingTheSimulationTests
 
     [Fact]
     public Task Waiting_in_real_time_is_refused() =>
-        RefusedAsync("awaits something that is neither a call nor a delay", async (_, _) => await Task.Delay(20));
+        RefusedAsync("awaits something that is neither a call nor a delay", async (_, _) => await Task.Delay(TimeSpan.FromHours(1)));
 
     [Fact]
     public Task Blocking_is_refused() =>

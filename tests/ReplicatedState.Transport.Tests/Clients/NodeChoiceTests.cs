@@ -45,8 +45,8 @@ public abstract class NodeChoiceTests(bool isTcp)
     {
         ScriptedNode foreign = ScriptedNode.Echo();
         await using NodeHost host = await StartAsync("staging", foreign);
-        await using var client =
-            new ReplicatedStateClient(new() { Endpoints = { host.Address }, ClusterId = "prod", Resilience = { MaxRetries = 0 } });
+        await using var client = new ReplicatedStateClient(
+            new() { Endpoints = { host.Address }, ClusterId = "prod", ConnectTimeout = Wait.Limit, Resilience = { MaxRetries = 0 } });
 
         ClusterUnreachableException refusal = await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
 
@@ -127,6 +127,7 @@ public abstract class NodeChoiceTests(bool isTcp)
         var options = new ReplicatedStateClientOptions
         {
             ClusterId = "prod",
+            ConnectTimeout = Wait.Limit,
             Resilience = { EnableCircuitBreaker = true, CircuitBreakerThreshold = 2 },
         };
         await using var endpoint = new GrpcEndpoint(node.Address, options, NullLogger<GrpcEndpoint>.Instance);

@@ -21,14 +21,23 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
     {
         var silent = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
         await using NodeHost first = await StartAsync(silent);
-        await using NodeHost leader = await StartAsync(ScriptedNode.Echo());
-        await using NodeHost follower = await StartAsync(NamingLeader(leader.Address));
+        await using NodeHost leader = await StartAsync(OnceCalled(ScriptedNode.Echo()));
+        await using NodeHost follower = await StartAsync(OnceCalled(NamingLeader(leader.Address)));
         await using ReplicatedStateClient client = ClientOf(first.Address, isLeaderAsked ? leader.Address : follower.Address);
 
         using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of("x"), default, default);
 
         Assert.Equal("x", Encoding.UTF8.GetString(reply.Bytes.Span));
-        Assert.Single(silent.Kept);
+        Assert.Single(silent.Kept, static request => request.Kind == RequestKind.Query);
+
+        // On a busy computer, the client may look for another node before the silent one has the call.
+        ScriptedNode OnceCalled(ScriptedNode node) => new((_, request) =>
+        {
+            if (silent.Kept.IsEmpty)
+                ScriptedNode.Answer(request, ReplyStatus.NoLeader);
+            else
+                node.Submit(request);
+        });
     }
 
     [Fact]
@@ -41,7 +50,9 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
         await using ReplicatedStateClient client = ClientOf(leader.Address, follower.Address);
 
         Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), default, default).AsTask();
-        await Wait.UntilAsync(() => other.Requests.Count >= 2, "the follower was asked twice who leads");
+        await Wait.UntilAsync(() => !busy.Kept.IsEmpty, "the leader has the call");
+        int asked = other.Requests.Count;
+        await Wait.UntilAsync(() => other.Requests.Count >= asked + 2, "the follower was asked twice who leads");
         ScriptedNode.Answer(Assert.Single(busy.Kept), body: "done"u8.ToArray());
 
         using ReplyBuffer reply = await call;

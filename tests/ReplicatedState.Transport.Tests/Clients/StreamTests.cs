@@ -68,7 +68,8 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
             request.Payload.Release();
             request.Complete(new NodeReply { Status = ReplyStatus.Rejected, Code = "too_poor", Message = text });
         }));
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address }, Resilience = { MaxRetries = 0 } });
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { host.Address }, ConnectTimeout = Wait.Limit, Resilience = { MaxRetries = 0 } });
 
         CommandRejectedException rejection = await Assert.ThrowsAsync<CommandRejectedException>(
             async () => await client.Machine().QueryAsync(Call.Of("q"), default, default));
@@ -342,8 +343,14 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
         int answered = 0;
         while (answered < 10 && await call.ResponseStream.MoveNext(default))
             answered += call.ResponseStream.Current.Replies.Count(reply => reply.Status == Status.Ok);
-        await call.RequestStream.WriteAsync(Batch(10));
-        await Wait.UntilAsync(() => node.Kept.Count == 20, "as many calls are taken in again");
+
+        // A call counts until the write of its reply has returned, which may be after the client has read it.
+        using var patience = new CancellationTokenSource(Wait.Limit);
+        while (node.Kept.Count < 20)
+        {
+            await call.RequestStream.WriteAsync(Batch(1));
+            await Task.Delay(5, patience.Token);
+        }
     }
 
     [Fact]

@@ -2,11 +2,10 @@ using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Integration.Nodes;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport.Grpc;
@@ -29,7 +28,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     public ListLogger Log { get; }
 
-    public int Port { get; private set; }
+    public int Port { get; private init; }
 
     public string Address => $"127.0.0.1:{Port}";
 
@@ -43,6 +42,7 @@ internal sealed class NodeHost : IAsyncDisposable
         Action<ListenOptions>? listen = null,
         IPAddress? address = null)
     {
+        port = port == 0 ? Ports.Take() : port;
         var log = new ListLogger();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders().AddProvider(log).SetMinimumLevel(LogLevel.Debug);
@@ -62,18 +62,18 @@ internal sealed class NodeHost : IAsyncDisposable
         if (isTcp)
             builder.Services.AddSingleton<IConnectionListenerFactory>(
                 new SteadyPort(new TcpPort(), TimeProvider.System, log.CreateLogger("port")));
-        builder.Services.Configure<GrpcTransportOptions>(options => options.AnnouncesTcp = isTcp);
+
+        // A connection that a busy computer opens slowly must not fall back to gRPC.
+        builder.Services.Configure<GrpcTransportOptions>(
+            options => (options.AnnouncesTcp, options.ConnectionTimeout) = (isTcp, Wait.Limit));
         builder.Services.AddReplicatedStateGrpcTransport(configure);
         builder.Services.AddSingleton<IClock, SystemClock>();
         builder.Services.AddSingleton(sink ?? new ScriptedNode((_, _) => { }));
         builder.Services.AddSingleton(time ?? TimeProvider.System);
         WebApplication app = builder.Build();
         app.MapReplicatedStatePeers(localPort);
-        var host = new NodeHost(app, log);
         await app.StartAsync();
-        string url = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
-        host.Port = new Uri(url).Port;
-        return host;
+        return new NodeHost(app, log) { Port = port };
     }
 
     public Task LoggedAsync(string text, int times = 1) =>

@@ -165,11 +165,57 @@ public abstract class ReconnectTests(bool isTcp) : EveryTransport(isTcp)
 
         await Wait.UntilAsync(
             () => dialler.Welcomes.Count(welcome => welcome == (Lane.Control, "go away")) >= 2, "the refusal was heard twice");
-        Assert.False(link.TrySend(Lane.Control, Frame.Of([1])));
         Assert.Empty(dialler.Disconnects);
 
         receiver.Accepts = true;
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
+    }
+
+    /// <summary>A lane takes frames while the dialler judges an answer. The clock stands still, so that no second attempt begins.</summary>
+    [Fact]
+    public async Task A_refused_lane_drops_the_frames_that_it_took_and_takes_no_more()
+    {
+        var time = new FakeTimeProvider();
+        var receiver = new RecordingReceiver { Accepts = false };
+        var linked = new TaskCompletionSource<IPeerLink>();
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: static options => options.ReconnectDelay = options.ReconnectDelayMax = TimeSpan.FromHours(1),
+            time: time,
+            isTcp: IsTcp,
+            listen: endpoint => endpoint.Use(next => async connection =>
+            {
+                await linked.Task;
+                await next(connection);
+            }));
+        host.Transport.Start(receiver);
+        int taken = 0;
+        var dialler = new RecordingDialler
+        {
+            Welcomed = lane =>
+            {
+                if (!receiver.Accepts && linked.Task.Result.TrySend(lane, Frame.Of([1])))
+                    Interlocked.Increment(ref taken);
+            },
+        };
+        using IPeerLink link = host.Transport.Connect(host.Address, dialler);
+        linked.SetResult(link);
+        await host.LoggedAsync("can't be opened", times: 3);
+
+        Assert.Equal(3, taken);
+        Assert.False(link.TrySend(Lane.Control, Frame.Of([2])));
+
+        receiver.Accepts = true;
+        link.Encourage();
+        await Wait.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(1));
+                return dialler.AllUp;
+            },
+            "all lanes are up");
+        Assert.True(link.TrySend(Lane.Control, Frame.Of([3])));
+        await Wait.UntilAsync(() => receiver.Frames(Lane.Control).Any(), "a frame has arrived");
+        Assert.Equal([3], receiver.Frames(Lane.Control).First());
     }
 
     [Fact]

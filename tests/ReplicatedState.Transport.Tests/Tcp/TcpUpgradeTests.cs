@@ -21,7 +21,7 @@ public sealed class TcpUpgradeTests
         await placeholder.DisposeAsync();
         using IPeerLink link = dialling.Transport.Connect(placeholder.Address, new RecordingDialler());
         using var loggers = new LoggerFactory([dialling.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { placeholder.Address } }, loggers);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { placeholder.Address }, ConnectTimeout = Wait.Limit }, loggers);
 
         foreach ((string transport, int time) in new[] { ("gRPC", 1), ("TCP", 1), ("gRPC", 2) })
         {
@@ -84,7 +84,7 @@ public sealed class TcpUpgradeTests
             listen: endpoint => endpoint.Use(next => connection =>
                 Interlocked.Increment(ref connections) == 2 ? Task.CompletedTask : next(connection)));
         using var loggers = new LoggerFactory([host.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address } }, loggers);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { host.Address }, ConnectTimeout = Wait.Limit }, loggers);
 
         using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([7]), default, default);
 
