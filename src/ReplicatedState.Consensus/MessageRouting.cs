@@ -116,6 +116,8 @@ public sealed partial class RaftCore
     {
         if (m.Kind is MessageKind.Append or MessageKind.Heartbeat)
         {
+            if (IsDiskBehind && _durableHardState.Term != _term)
+                return; // the next heartbeat asks again
             if (_config.CheckQuorum || _config.PreVote || !RequestsVoteOf(m.From))
                 Send(new Message { Kind = MessageKind.AppendResponse, To = m.From });
         }

@@ -30,6 +30,26 @@ public sealed class ReadTraps(ITestOutputHelper output) : TrapTests(output)
         Assert.Empty(cluster[2].Reads);
     });
 
+    [Fact, Trap("29", "ReadCommitsUnverified")]
+    public void The_answer_to_a_read_commits_no_entry_of_an_earlier_leader() => Play(() =>
+    {
+        TestCluster cluster = Plain();
+        TestNode deposed = cluster.Elect(1);
+        ulong committed = deposed.Status.HardState.Commit;
+        cluster.Isolate(1);
+        ulong lost = deposed.Propose("lost").FirstIndex;
+        cluster.Settle();
+        ulong term = cluster.Elect(2).Status.HardState.Term;
+        cluster.Drop = m => m.To == deposed.Id && m.Kind == MessageKind.Append;
+        cluster.Deliver(new Message { Kind = MessageKind.Heartbeat, From = Id(2), To = Id(1), Term = term });
+
+        Read(deposed, 1);
+        cluster.Settle();
+
+        Assert.Equal(lost, Assert.Single(deposed.Reads).Index);
+        Assert.Equal(committed, deposed.Status.HardState.Commit);
+    });
+
     [Fact, Trap("37", "ReadBeforeCommitInTerm")]
     public void A_new_leader_answers_no_read_before_it_has_committed_in_its_term() => Play(() =>
     {

@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -38,6 +39,24 @@ public sealed class StalledDiskTests
         Assert.InRange(stalled.Running!.RunningParts.Storage.Waiting, 1, 8);
         stalled.Actors.Release();
         cluster.RunUntil(() => cluster.Leader.Group()!.Peers.All(peer => peer.Match == call.Index));
+    }
+
+    /// <summary>Its vote requests wait for the disk, so the leader stays in its term, and goes on sending heartbeats.</summary>
+    [Fact]
+    public void A_follower_whose_disk_stalls_in_a_later_term_queues_no_operation_for_each_heartbeat()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode leader = cluster.Leader, stalled = cluster.Nodes.First(static node => !node.Leads());
+        stalled.Actors.Hold(static name => name == "storage");
+        leader.Carry(GroupOperationKind.TransferLeadership, stalled.Name);
+
+        cluster.RunFor(30_000);
+
+        Assert.True(leader.Leads() && stalled.Group()!.Term > leader.Group()!.Term);
+        Assert.InRange(stalled.Running!.RunningParts.Storage.Waiting, 1, 12);
+        stalled.Actors.Release();
+        cluster.RunUntil(() => cluster.IsSettled && cluster.Nodes.All(node => node.Group()!.Term == stalled.Group()!.Term));
     }
 
     [Theory]
