@@ -1,6 +1,7 @@
 using System.Buffers;
 using MessagePack;
 using ReplicatedState.Pages;
+using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Serialization;
 
 namespace ReplicatedState.Runtime.Apply;
@@ -8,13 +9,6 @@ namespace ReplicatedState.Runtime.Apply;
 // Queries change nothing here. With StateMachineManifest.ConcurrentQueries, they may overlap with everything but Apply.
 public sealed partial class GroupMachine
 {
-    private const int ThreadBufferKeptMax = 64 * 1024;
-
-    [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _answerOfThread;
-
-    private ArrayBufferWriter<byte>? _answer;
-
     /// <inheritdoc cref="StateMachineManifest.ConcurrentQueries"/>
     internal bool HasConcurrentQueries => _definition.Manifest.ConcurrentQueries;
 
@@ -25,11 +19,12 @@ public sealed partial class GroupMachine
     /// <param name="message">For every status but Ok: a message for people.</param>
     public ReplyStatus Query(in ReadOnlySequence<byte> payload, IBufferWriter<byte> body, out string? code, out string? message)
     {
+        using FrameBuffer answer = FrameBuffer.Rent();
         var reader = new MessagePackReader(payload);
-        ReplyStatus status = Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
+        ReplyStatus status = Query(ref reader, answer, out code, out message);
         try
         {
-            body.Write(answer);
+            body.Write(answer.WrittenSpan);
             return status;
         }
         catch (Exception exception)
@@ -38,37 +33,27 @@ public sealed partial class GroupMachine
         }
     }
 
-    /// <summary>The same without a copy of the result, which is valid until the next query of the machine or thread.</summary>
-    internal ReplyStatus Query(scoped ref MessagePackReader query, out ReadOnlySpan<byte> answer, out string? code, out string? message)
+    /// <summary>The same without a copy: the result is encoded at the end of the frame.</summary>
+    internal ReplyStatus Query(scoped ref MessagePackReader query, FrameBuffer body, out string? code, out string? message)
     {
-        answer = default;
         code = null;
         message = HaltReason;
         if (message is not null)
             return ReplyStatus.MachineHalted;
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
-
-        // The buffer is taken out of its place, because the application's code may run another query on this thread.
-        ref ArrayBufferWriter<byte>? place = ref HasConcurrentQueries ? ref _answerOfThread : ref _answer;
-        ArrayBufferWriter<byte> buffer = place ?? new();
-        place = null;
+        int start = body.Length;
         try
         {
             RefuseLaterQuery(query);
-            var writer = new MessagePackWriter(buffer);
+            var writer = new MessagePackWriter(body);
             Machine.Query(ref query, ref writer);
             writer.Flush();
-            answer = buffer.WrittenSpan;
             return ReplyStatus.Ok;
         }
         catch (Exception exception)
         {
+            body.Truncate(start);
             return StatusOf(exception, out code, out message);
-        }
-        finally
-        {
-            buffer.ResetWrittenCount(); // leaves the bytes in place
-            place = buffer.Capacity <= (HasConcurrentQueries ? ThreadBufferKeptMax : BufferKeptMax) ? buffer : null;
         }
     }
 

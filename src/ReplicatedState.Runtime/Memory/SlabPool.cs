@@ -55,10 +55,11 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
             return;
         lock (_gate)
         {
-            if (_keptBytes + length > keptBytesMax)
+            int size = ShiftFor(length) - SmallestShift;
+            if (_keptBytes + length > keptBytesMax && !TryDropLargerThan(size))
                 return;
             _keptBytes += length;
-            _bySize[ShiftFor(length) - SmallestShift].Push(slab);
+            _bySize[size].Push(slab);
         }
     }
 
@@ -86,6 +87,21 @@ internal sealed class SlabPool(long keptBytesMax) : IPayloadPool
                 _fewest[size] = _bySize[size].Count;
             }
         }
+    }
+
+    /// <summary>Otherwise a burst of large slabs would fill the pool, and leave no room for those of the usual load.</summary>
+    private bool TryDropLargerThan(int size)
+    {
+        for (int larger = Sizes - 1; larger > size; larger--)
+        {
+            if (!_bySize[larger].TryPop(out PayloadSlab? dropped))
+                continue;
+            _keptBytes -= dropped.Bytes.Length;
+            _fewest[larger] = Math.Min(_fewest[larger], _bySize[larger].Count);
+            return true;
+        }
+
+        return false;
     }
 
     private PayloadSlab? TakeKept(int size)

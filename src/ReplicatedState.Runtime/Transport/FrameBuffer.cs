@@ -67,6 +67,9 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         ObjectPool<FrameBuffer>.Return(this, PooledMax);
     }
 
+    /// <summary>Discards what was written behind a length.</summary>
+    internal void Truncate(int length) => Length = Math.Min(Length, length);
+
     /// <summary>The bytes written so far, behind up to 16 free ones.</summary>
     internal Memory<byte> WithRoomBefore(int room) => new(_bytes.Array, Headroom - room, room + Length);
 

@@ -52,6 +52,28 @@ public sealed class ScalarFormatTests
         Encodes("CD 3C00", (Half)1, ScalarFormat.Write, ScalarFormat.ReadHalf);
     }
 
+    [Theory]
+    [InlineData("a", 4097)]
+    [InlineData("a", 65_535)]
+    [InlineData("a", 65_536)]
+    [InlineData("€", 21_845)]
+    [InlineData("€", 21_846)]
+    [InlineData("a😀é", 100_000)]
+    public void Long_text_has_the_bytes_that_MessagePack_gives_it_and_needs_no_larger_buffer(string piece, int times)
+    {
+        string text = string.Concat(Enumerable.Repeat(piece, times));
+        byte[] expected = MessagePackSerializer.Serialize(text);
+        int room = expected.Length + 8;
+        var buffer = new ArrayBufferWriter<byte>(room);
+        var writer = new MessagePackWriter(buffer);
+
+        ScalarFormat.Write(ref writer, text);
+        writer.Flush();
+
+        Assert.Equal(expected, buffer.WrittenSpan);
+        Assert.Equal(room, buffer.Capacity);
+    }
+
     [Fact]
     public void Every_scalar_round_trips()
     {

@@ -51,6 +51,19 @@ public sealed class BurstMemoryTests
     }
 
     [Fact]
+    public void A_pool_that_is_full_of_large_slabs_makes_room_for_small_ones()
+    {
+        var pool = new SlabPool(Mebibyte);
+        pool.Return(pool.Rent(Mebibyte));
+        pool.Trim();
+
+        Use(pool, slabs: 5);
+        pool.Trim();
+
+        Assert.Equal(5 * 1024, pool.KeptBytes);
+    }
+
+    [Fact]
     public void A_pool_keeps_only_the_slabs_that_were_needed_between_two_trims()
     {
         var pool = new SlabPool(Mebibyte);

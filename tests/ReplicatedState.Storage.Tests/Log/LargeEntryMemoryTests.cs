@@ -41,6 +41,31 @@ public sealed class LargeEntryMemoryTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public void A_journal_gives_up_its_large_buffer_if_it_was_not_needed_between_two_trims(int trims, bool isGivenUp)
+    {
+        using ILogStore store =
+            JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory, new() { GatheredBytesMax = EntryBytes / 10 });
+        store.Write(Group, HardState(1, 0, 0));
+        Allocated(index: 1);
+        store.Sync();
+
+        for (int i = 0; i < trims; i++)
+            store.TrimMemory();
+
+        Assert.Equal(isGivenUp, Allocated(index: 2) > EntryBytes);
+
+        long Allocated(int index)
+        {
+            Persist append = Append(Entry((ulong)index, 1, TextOf(1)));
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            store.Write(Group, append);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
     [Fact]
     public void Reading_merged_entries_in_sequence_loads_none_ahead()
     {

@@ -4,6 +4,7 @@ using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -20,12 +21,12 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     private const int EntriesMax = 256;
     private const long EntryBytesMax = 1024 * 1024;
-    private const int BodyBytesKept = 1024 * 1024;
+    private const int HeldBytesMax = 1024 * 1024;
     private readonly List<NodeRequest> _postponed = [];
     private readonly List<AppliedReply> _replies = [];
     private readonly List<HeldAnswer> _held = [];
     private Entry[] _entries = [];
-    private ArrayBufferWriter<byte> _bodies = new();
+    private FrameBuffer? _bodies;
     private AppliedRun _applied;
     private int _count;
     private int _readBatch;
@@ -58,6 +59,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     /// <summary>True if the batch has entries or queries.</summary>
     public bool HasWork => _count > 0 || Reads.Count > 0;
+
+    private FrameBuffer Bodies => _bodies ??= FrameBuffer.Rent();
 
     /// <summary>Loads the next entries to apply, with references of its own.</summary>
     /// <param name="log">The group's log.</param>
@@ -109,9 +112,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             reply.Status,
             reply.Code,
             reply.Message,
-            _bodies.WrittenCount,
+            Bodies.Length,
             reply.Body.Length));
-        _bodies.Write(reply.Body);
+        Bodies.Write(reply.Body);
     }
 
     /// <summary>Completes the calls that waited for the applied entries.</summary>
@@ -125,7 +128,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
                 new NodeReply
                 {
                     Status = kept.Status,
-                    Body = _bodies.WrittenSpan.Slice(kept.BodyStart, kept.BodyLength),
+                    Body = Bodies.WrittenSpan.Slice(kept.BodyStart, kept.BodyLength),
                     Index = kept.Place.Index,
                     Term = kept.Place.Term,
                     Code = kept.Code,
@@ -138,7 +141,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public NodeReply ReplyOf(in HeldAnswer held) => new()
     {
         Status = held.Status,
-        Body = _bodies.WrittenSpan.Slice(held.BodyStart, held.BodyLength),
+        Body = Bodies.WrittenSpan.Slice(held.BodyStart, held.BodyLength),
         Index = held.Applied,
         Code = held.Code,
         Message = held.Message,
@@ -158,9 +161,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         _replies.Clear();
         _held.Clear();
         _postponed.Clear();
-        if (_bodies.Capacity > BodyBytesKept)
-            _bodies = new ArrayBufferWriter<byte>();
-        _bodies.ResetWrittenCount();
+        _bodies?.Dispose();
+        _bodies = null;
         _count = _readBatch = _readQuery = AnsweredCount = 0;
         LongestStretchUs = LongestQueryUs = 0;
         _applied = default;
@@ -207,7 +209,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
             if (Reads[_readBatch] is not { IsByLease: true } batch)
                 queries.Answer(query);
-            else if (_bodies.WrittenCount < BodyBytesKept)
+            else if (Bodies.Length < HeldBytesMax)
                 Hold(query, batch.Confirmed!.Value);
             else
                 _postponed.Add(query);
@@ -223,9 +225,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     private void Hold(NodeRequest query, in ConfirmedRead read)
     {
-        int start = _bodies.WrittenCount;
-        ReplyStatus status = queries.Run(query, _bodies, out string? code, out string? message, out ulong applied, out PagedResult? rest);
-        _held.Add(new HeldAnswer(query, read, status, code, message, applied, start, _bodies.WrittenCount - start, rest));
+        int start = Bodies.Length;
+        ReplyStatus status = queries.Run(query, Bodies, out string? code, out string? message, out ulong applied, out PagedResult? rest);
+        _held.Add(new HeldAnswer(query, read, status, code, message, applied, start, Bodies.Length - start, rest));
     }
 
     private NodeRequest? NextQuery()

@@ -3,6 +3,7 @@ using MessagePack;
 using ReplicatedState.Events;
 using ReplicatedState.Pages;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -24,8 +25,7 @@ internal sealed partial class GroupMachineSlot
     }
 
     /// <summary>Answers a query from the current state. Any thread.</summary>
-    public ReplyStatus Query(
-        in ReadOnlySequence<byte> query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied)
+    public ReplyStatus Query(ReadOnlyMemory<byte> query, FrameBuffer body, out string? code, out string? message, out ulong applied)
     {
         if (Readable is not { } current)
             return RefuseUnfilled(out code, out message, out applied);
@@ -35,7 +35,8 @@ internal sealed partial class GroupMachineSlot
             if (Objection is { } objection)
                 return Refuse(objection, out code, out message, out applied);
             applied = current.Machine.AppliedIndex;
-            return current.Machine.Query(query, body, out code, out message);
+            var reader = new MessagePackReader(query);
+            return current.Machine.Query(ref reader, body, out code, out message);
         }
     }
 
@@ -53,14 +54,15 @@ internal sealed partial class GroupMachineSlot
             return null;
         applied = current.Machine.AppliedIndex;
         var reader = new MessagePackReader(query);
-        ReplyStatus status = current.Machine.Query(ref reader, out ReadOnlySpan<byte> answer, out code, out message);
-        body = ReplyBuffer.Copy(answer);
+        using FrameBuffer answer = FrameBuffer.Rent();
+        ReplyStatus status = current.Machine.Query(ref reader, answer, out code, out message);
+        body = ReplyBuffer.Copy(answer.WrittenSpan);
         return status;
     }
 
     /// <summary>Answers a query beside others. Null, without waiting, if the machine doesn't allow that, and as above.</summary>
     public ReplyStatus? TryQueryConcurrently(
-        ReadOnlyMemory<byte> query, ulong index, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied)
+        ReadOnlyMemory<byte> query, ulong index, FrameBuffer body, out string? code, out string? message, out ulong applied)
     {
         (code, message, applied) = (null, null, 0);
         if (Readable is not { Machine.HasConcurrentQueries: true } current)
@@ -69,7 +71,8 @@ internal sealed partial class GroupMachineSlot
         if (hold.IsBusy || Objection is not null || current.Machine.AppliedIndex < index)
             return null;
         applied = current.Machine.AppliedIndex;
-        return current.Machine.Query(new ReadOnlySequence<byte>(query), body, out code, out message);
+        var reader = new MessagePackReader(query);
+        return current.Machine.Query(ref reader, body, out code, out message);
     }
 
     /// <summary>Answers a query with a paged result from the current state. Any thread.</summary>

@@ -84,7 +84,7 @@ internal sealed partial class Queries(
     /// <param name="applied">The index that the state had applied.</param>
     /// <param name="rest">The other pages. Pass them to <see cref="TryRelease"/>, or dispose them.</param>
     public ReplyStatus Run(
-        NodeRequest query, IBufferWriter<byte> body, out string? code, out string? message, out ulong applied, out PagedResult? rest)
+        NodeRequest query, FrameBuffer body, out string? code, out string? message, out ulong applied, out PagedResult? rest)
     {
         rest = null;
         if (IsGivenUp(query))
@@ -102,7 +102,7 @@ internal sealed partial class Queries(
 
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
-        return machine.Query(new ReadOnlySequence<byte>(query.Payload.Memory), body, out code, out message, out applied);
+        return machine.Query(query.Payload.Memory, body, out code, out message, out applied);
     }
 
     /// <summary>

@@ -55,6 +55,14 @@ public sealed partial class JournalLogStore
         return true;
     }
 
+    /// <inheritdoc/>
+    bool ILogStore.TrimMemory()
+    {
+        lock (_gate)
+            _writer.Trim();
+        return false;
+    }
+
     /// <summary>
     /// Begins the next batch while nothing is under way. Once that has reached the disk, damage of the last batch can be distinguished from
     /// a torn end.

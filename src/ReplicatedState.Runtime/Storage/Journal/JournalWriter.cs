@@ -21,6 +21,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
     private ulong _salt;
     private uint _batch;
     private bool _isBatchOpen;
+    private bool _hasGatheredMuch;
 
     /// <summary>The segment that is being written.</summary>
     public JournalSegment Active { get; private set; } = null!;
@@ -123,6 +124,14 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         _isBatchOpen = false;
     }
 
+    /// <summary>Gives up a buffer that large entries have grown, unless they have needed it since the last call.</summary>
+    public void Trim()
+    {
+        if (!_hasGatheredMuch && _gathered.Length > options.GatheredBytesMax + (2L * PageBytes))
+            Array.Resize(ref _gathered, _gatheredBytes + (2 * PageBytes));
+        _hasGatheredMuch = false;
+    }
+
     /// <summary>Copies a record that is still in memory; false if it is in the file already.</summary>
     public bool TryCopy(in EntryPlace place, Span<byte> into)
     {
@@ -144,6 +153,7 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         Active.LastChecksum = record.Write(_gathered.AsSpan(_gatheredBytes), payload, Active.Number, offset, _batch);
         _digest = (_digest + Active.LastChecksum) * DigestFactor;
         _gatheredBytes += size;
+        _hasGatheredMuch |= _gatheredBytes > options.GatheredBytesMax;
         Active.End += size;
         return new EntryPlace(Active, offset, size, _batch, record.Term);
     }
