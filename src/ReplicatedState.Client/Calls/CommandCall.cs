@@ -18,6 +18,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
     private DateTimeOffset _keyUsedAt;
+    private int _room;
     private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
@@ -50,6 +51,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     {
         route.Sessions.Return(_slot);
         _slot = default;
+        ReturnRoom();
         _request = null;
         _key = default;
         _caller = null;
@@ -57,6 +59,9 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
+        if (_room == 0 && _request!.Written.Length > CommandWindow.SmallBytesMax)
+            return TakeRoomAsync(_request.Written.Length, cancellationToken);
+
         // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
         if (MayHaveExecuted && !_key.IsEmpty
             && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Environment.Options.SessionTtl * 0.75)
@@ -93,11 +98,17 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
             cancellationToken);
     }
 
-    /// <summary>A full session only gains room when its first command ends, so that one doesn't sit out its delay.</summary>
-    public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken) =>
-        LacksRoom && _wasBehindOthers && !_slot.IsEmpty
+    public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        // A later command may reach the next leader first, and end this delay.
+        if (LacksLeader && delay > TimeSpan.Zero)
+            ReturnRoom();
+
+        // A full session only gains room when its first command ends, so that one doesn't sit out its delay.
+        return LacksRoom && _wasBehindOthers && !_slot.IsEmpty
             ? new(route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
             : base.WaitAsync(delay, cancellationToken);
+    }
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply)
     {
@@ -123,6 +134,26 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         base.NoteResult(reply, endpoint);
         route.Reader.MoveTo(endpoint);
         route.LeaderWait.End();
+    }
+
+    /// <summary>Waits for half of the remaining time at most. Under a lasting overload, every command would be sent too late.</summary>
+    private async ValueTask TakeRoomAsync(int bytes, CancellationToken cancellationToken)
+    {
+        if (!await route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken).ConfigureAwait(false))
+            throw new OverloadedException(
+                $"The command has waited too long behind {CommandWindow.Bytes >> 20} MiB of this client's other commands. "
+                + "Send fewer large commands at once, or raise CallTimeout.");
+        _room = bytes;
+        if (Environment.Retries.IsClosed)
+            throw new ClusterUnreachableException("The client was disposed while the command waited behind others.");
+        await PrepareAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private void ReturnRoom()
+    {
+        if (_room > 0)
+            route.Window.Return(_room);
+        _room = 0;
     }
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken)

@@ -16,6 +16,7 @@ internal sealed class MachineRoute
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
+        Window = new CommandWindow(environment.Options.TimeProvider);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None));
@@ -49,6 +50,9 @@ internal sealed class MachineRoute
 
     /// <summary>The node that watches read events from.</summary>
     public PreferredEndpoint Watched { get; }
+
+    /// <summary>The room for large commands.</summary>
+    public CommandWindow Window { get; }
 
     /// <summary>The sessions with the group.</summary>
     public SessionPool Sessions { get; }

@@ -17,7 +17,6 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private int _refusers;
     private int _overloaded;
-    private bool _lacksLeader;
     private bool _wasWoken;
     private bool _hasLostPatience;
 
@@ -43,6 +42,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
     /// <summary>True if the last attempt was refused for lack of room, which may be that of its session.</summary>
     protected bool LacksRoom { get; private set; }
+
+    /// <summary>True if the last attempt has reached no leader.</summary>
+    protected bool LacksLeader { get; private set; }
 
     /// <summary>The node that returned the result; null before.</summary>
     public IClientEndpoint? AnsweredBy { get; private set; }
@@ -100,7 +102,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>Waits for the next attempt. Only one wait ends early: a call that fails where others succeed has to back off.</summary>
     public virtual async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
-        if (delay > TimeSpan.Zero && _lacksLeader && !_wasWoken && LeaderWait is { } wait)
+        if (delay > TimeSpan.Zero && LacksLeader && !_wasWoken && LeaderWait is { } wait)
             _wasWoken = await wait.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
         else
             await Task.Delay(delay, Environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
@@ -168,7 +170,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public AttemptOutcome Evaluate(in EndpointReply reply, IClientEndpoint endpoint)
     {
         int nodes = Environment.Directory.Count;
-        _lacksLeader = reply.Delivery != Delivery.Answered
+        LacksLeader = reply.Delivery != Delivery.Answered
             || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
         LacksRoom = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.Overloaded or ReplyStatus.WindowExceeded };
         if (reply.Delivery != Delivery.Answered)
@@ -259,7 +261,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         AnsweredBy = endpoint;
     }
 
-    private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+    protected static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 
     /// <summary>The delays that grew at the own node say nothing about the other members.</summary>
     private void LosePatience()

@@ -21,7 +21,8 @@ public sealed class TcpUpgradeTests
         await placeholder.DisposeAsync();
         using IPeerLink link = dialling.Transport.Connect(placeholder.Address, new RecordingDialler());
         using var loggers = new LoggerFactory([dialling.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { placeholder.Address }, ConnectTimeout = Wait.Limit }, loggers);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { placeholder.Address }, ConnectTimeout = Wait.Limit }, loggers);
 
         foreach ((string transport, int time) in new[] { ("gRPC", 1), ("TCP", 1), ("gRPC", 2) })
         {
