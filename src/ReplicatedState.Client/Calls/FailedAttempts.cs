@@ -4,14 +4,19 @@ namespace ReplicatedState.Client.Calls;
 internal sealed class FailedAttempts
 {
     private (string Node, string? Reason) _lastFailure;
+    private (string Node, string? Reason) _otherFailure;
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
 
     /// <summary>The last reply that said that its attempt wasn't executed; null if there was none.</summary>
     public ConsensusException? LastRefusal { get; private set; }
 
+    /// <summary>The last attempt has only the rest of the call's time, so its reason may be a timeout that hides the cause.</summary>
+    private string EarlierCause =>
+        _otherFailure.Reason is { } reason ? $"An earlier attempt, at {_otherFailure.Node}, failed: {reason.TrimEnd('.')}. " : "";
+
     public void NoteUnanswered(in EndpointReply reply, IClientEndpoint endpoint)
     {
-        _lastFailure = (endpoint.Address, reply.Message);
+        NoteFailure(endpoint.Address, reply.Message);
         if (LastRefusal is NotLeaderException redirect
             && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
             _unreachedLeader = (redirect.LeaderAddress, reply.Message, reply.Delivery == Delivery.Lost);
@@ -20,7 +25,7 @@ internal sealed class FailedAttempts
     public void NoteAnswered(in EndpointReply reply, IClientEndpoint endpoint)
     {
         if (reply.Status == ReplyStatus.OutcomeUnknown)
-            _lastFailure = (endpoint.Address, reply.Message);
+            NoteFailure(endpoint.Address, reply.Message);
         else
             LastRefusal = Refusal.ToException(reply);
     }
@@ -32,8 +37,15 @@ internal sealed class FailedAttempts
         { } refusal => refusal,
         null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),
         null => new ClusterUnreachableException(
-            $"No node answered. The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
+            $"No node answered. {EarlierCause}The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
     };
+
+    private void NoteFailure(string node, string? reason)
+    {
+        if (reason != _lastFailure.Reason)
+            _otherFailure = _lastFailure;
+        _lastFailure = (node, reason);
+    }
 
     /// <summary>A follower's redirect doesn't say why the call failed at the address that it names.</summary>
     private NotLeaderException WithCause(NotLeaderException redirect, string address)

@@ -81,8 +81,9 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
         using var foreign = new TestAuthority("Foreign authority");
         ClusterUnreachableException error = await Assert.ThrowsAsync<ClusterUnreachableException>(() => cluster.WriteAsync(
             0, client => (client.CertFile, client.CaFile) = (_authority.Issue("billing.pem", ["billing"]), foreign.CaFile)));
-        Assert.Contains(
-            "was issued by 'CN=Test authority', which security.ca_file doesn't contain", error.Message, StringComparison.Ordinal);
+        Assert.True(
+            error.Message.Contains("was issued by 'CN=Test authority', which security.ca_file doesn't contain", StringComparison.Ordinal),
+            error.Message);
     }
 
     [Fact]

@@ -53,6 +53,22 @@ public sealed class LeaderTests
         Assert.InRange(cluster.Commands.Length, 4, 40);
     }
 
+    [Theory]
+    [InlineData("refused", "")]
+    [InlineData("too late", "An earlier attempt, at a:1, failed: refused. ")]
+    public async Task The_last_attempts_do_not_hide_why_earlier_ones_failed(string last, string earlier)
+    {
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => EndpointReply.NotSent(++attempts == 1 ? "refused" : last));
+        await using var client = new TestClient(cluster, static options => options.Resilience.MaxRetries = 2, "a:1");
+
+        Task<string> call = client.QueryAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        var error = await Assert.ThrowsAsync<ClusterUnreachableException>(() => call);
+        Assert.Equal($"No node answered. {earlier}The last attempt, at a:1, failed: {last}", error.Message);
+    }
+
     [Fact]
     public async Task Linearizable_queries_go_to_the_leader_and_local_ones_to_the_first_node()
     {
