@@ -37,6 +37,9 @@ internal static class BehaviorLevels
     /// <summary>An error of a stream in memory fails its command instead of halting the machine.</summary>
     public const int MalformedInput = 4;
 
+    /// <summary>Random numbers and GUIDs depend on the term too, because a forced recovery reuses the indexes of lost entries.</summary>
+    public const int TermInSeed = 5;
+
     /// <summary>The newest level that this build supports.</summary>
-    public const int Newest = PausedExpiry;
+    public const int Newest = TermInSeed;
 }

@@ -90,7 +90,8 @@ public sealed partial class GroupMachine
         status = ReplyStatus.Ok;
         localMessage = null;
         int version = MachineVersion;
-        _context.Begin(SecretAt(entry.Index), entry.Index, entry.Term, ordinal, entry.LogTimeMs, version, caller, timer, InEffect.Level);
+        UInt128 secret = SecretAt(entry.Index, entry.Term, InEffect.Level);
+        _context.Begin(secret, entry.Index, entry.Term, ordinal, entry.LogTimeMs, version, caller, timer, InEffect.Level);
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         try
         {
@@ -221,15 +222,17 @@ public sealed partial class GroupMachine
         for (next = MachineVersion + 1; next <= version.Machine; next++)
         {
             // Commands and timers have no negative ordinals, so a migration gets ids and random numbers of its own.
-            _context.Begin(
-                SecretAt(index), index, term, ordinal: -next, logTimeMs, next, CommandHeader.Anonymous, timer: null, version.Level);
+            UInt128 secret = SecretAt(index, term, version.Level);
+            _context.Begin(secret, index, term, ordinal: -next, logTimeMs, next, CommandHeader.Anonymous, timer: null, version.Level);
             machine = StateMigration.Run(_definition, machine, next, _context);
         }
 
         return machine;
     }
 
-    private UInt128 SecretAt(ulong index) => _earlier?.At(index) ?? _secret;
+    /// <summary>The context mixes the index and the ordinal into the secret. The term takes the bits between them.</summary>
+    private UInt128 SecretAt(ulong index, ulong term, int level) =>
+        (_earlier?.At(index) ?? _secret) ^ (level >= BehaviorLevels.TermInSeed ? ulong.RotateLeft(term, 32) : 0);
 
     private void CommitEffects(in Entry entry)
     {

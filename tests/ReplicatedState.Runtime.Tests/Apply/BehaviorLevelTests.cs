@@ -29,6 +29,12 @@ public sealed class BehaviorLevelTests
         Assert.Equal(_replica.Machine.ApplyHash, replayed.Machine.ApplyHash);
     }
 
+    [Theory]
+    [InlineData(BehaviorLevels.TermInSeed - 1, true)]
+    [InlineData(BehaviorLevels.TermInSeed, false)]
+    public void Entries_of_different_terms_at_one_index_draw_the_same_only_at_earlier_levels(int level, bool isSame) =>
+        Assert.Equal(isSame, Draw(new Replica(level: level) { Term = 2 }) == Draw(new Replica(level: level) { Term = 3 }));
+
     [Fact]
     public void A_library_exception_that_a_command_throws_is_a_failure_like_any_other()
     {
@@ -140,9 +146,9 @@ public sealed class BehaviorLevelTests
     }
 
     /// <summary>The GUID that a command draws, without dashes.</summary>
-    private string Draw()
+    private string Draw(Replica? replica = null)
     {
-        byte[] reply = Convert.FromHexString(_replica.CallOnce(Tally.Describe())!.Body);
+        byte[] reply = Convert.FromHexString((replica ?? _replica).CallOnce(Tally.Describe())!.Body);
         return System.Text.Encoding.ASCII.GetString(reply.AsSpan(^36)).Replace("-", "", StringComparison.Ordinal);
     }
 }

@@ -48,6 +48,25 @@ public sealed class ForcedRecoveryTests
     }
 
     [Fact]
+    public void Commands_after_a_recovery_draw_other_ids_than_the_lost_ones_at_their_indexes()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: TicketCalls.Machines<Tickets>());
+        string kept = cluster.Issue("a").Text();
+        cluster.AssertReplicasBecomeEqual();
+        TestNode survivor = cluster.Nodes.First(static node => !node.Leads());
+        survivor.Kill();
+        TestCall[] lost = [.. Enumerable.Range(0, 10).Select(_ => cluster.Issue("a"))];
+        Recover(LeaveOne(cluster, survivor));
+        survivor.Start();
+        cluster.RunUntil(() => survivor.Leads());
+
+        TestCall next = cluster.Issue("a");
+
+        Assert.NotEqual(lost.Single(call => call.Index == next.Index).Text(), next.Text());
+        Assert.Equal([kept, next.Text()], cluster.Issued());
+    }
+
+    [Fact]
     public void A_former_member_that_returns_is_refused_and_changes_nothing()
     {
         TestCluster cluster = TestCluster.Formed(3);
@@ -159,7 +178,7 @@ public sealed class ForcedRecoveryTests
 
     private static TestNode LeaveOne(TestCluster cluster, TestNode survivor)
     {
-        foreach (TestNode node in cluster.Nodes)
+        foreach (TestNode node in cluster.Nodes.Where(static node => node.Running is not null))
             node.Kill();
         return survivor;
     }
