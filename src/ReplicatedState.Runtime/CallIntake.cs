@@ -78,8 +78,20 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
             Refuse(request, ReplyStatus.Overloaded, TooMany(request.Kind));
-        else if (!replica.Parts.Incoming.TryAnswerAtOnce(request))
+        else if (replica.Parts.Incoming.TryAnswerAtOnce(request))
+            return;
+        else if (parts.Admission.TryCharge(request))
             Post(replica, request);
+        else
+            RefuseLarge(replica, request);
+    }
+
+    /// <summary>A client would send a large command to a follower next, only to be redirected here.</summary>
+    private void RefuseLarge(GroupReplica replica, NodeRequest request)
+    {
+        bool stays = request.Kind == RequestKind.Command && replica.LastStatus.Role == RaftRole.Leader && _node.Options.Raft.CheckQuorum;
+        replica.Parts.Completions.Refuse(
+            request, ReplyStatus.Overloaded, "Too many bytes of large calls wait on this node.", stays ? ReplyCodes.LeaderBusy : null);
     }
 
     /// <summary>Refuses commands that can't be decoded or replicated, because they must never enter a log.</summary>

@@ -66,7 +66,7 @@ internal sealed class NodeParts
         Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log);
         Metrics = new NodeMetrics(Node, services.Meter);
         Machines = new MachineCatalog(machines);
-        Admission = new AdmissionLimit(options.PendingRequestsMax);
+        Admission = new AdmissionLimit(options.PendingRequestsMax, options.PendingBytesMax);
         Cursors = new CursorTable(
             services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize, options.OpenResultBytesMax);
         var slabs = new SlabPool(SlabBytesKept);

@@ -38,7 +38,7 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
         }
 
         request.Payload.Retain(); // the node releases its reference, and the call may be forwarded after that
-        node.Submit(new LocalAttempt(this, request));
+        node.Submit(LocalAttempt.Of(this, request));
     }
 
     private static bool IsSame(string? address, string other) =>
@@ -63,13 +63,27 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
         request.Complete(reply with { LeaderAddress = redirect });
     }
 
-    /// <summary>A copy of a client's call for this node, whose reply goes to the gateway.</summary>
+    /// <summary>A copy of a client's call for this node, whose reply goes to the gateway. Instances are pooled.</summary>
     private sealed class LocalAttempt : NodeRequest
     {
-        private readonly ClientGateway _gateway;
-        private readonly NodeRequest _call;
+        private const int PooledMax = 4096;
 
-        public LocalAttempt(ClientGateway gateway, NodeRequest call)
+        private ClientGateway? _gateway;
+        private NodeRequest? _call;
+
+        internal override bool IsAbandoned => _call!.IsAbandoned;
+
+        public static LocalAttempt Of(ClientGateway gateway, NodeRequest call) =>
+            (ObjectPool<LocalAttempt>.Take() ?? new LocalAttempt()).Fill(gateway, call);
+
+        public override void Complete(in NodeReply reply)
+        {
+            _gateway!.OnReply(_call!, reply);
+            (_gateway, _call, IdempotencyKey) = (null, null, default);
+            ObjectPool<LocalAttempt>.Return(this, PooledMax);
+        }
+
+        private LocalAttempt Fill(ClientGateway gateway, NodeRequest call)
         {
             (_gateway, _call) = (gateway, call);
             (Kind, Machine, Payload, DeadlineMs) = (call.Kind, call.Machine, call.Payload, call.DeadlineMs);
@@ -77,10 +91,7 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
             (IdempotencyKey, Caller, TraceParent) = (call.IdempotencyKey, call.Caller, call.TraceParent);
             (Consistency, InPages, Cursor, Page) = (call.Consistency, call.InPages, call.Cursor, call.Page);
             ReplySizeMax = call.ReplySizeMax;
+            return this;
         }
-
-        internal override bool IsAbandoned => _call.IsAbandoned;
-
-        public override void Complete(in NodeReply reply) => _gateway.OnReply(_call, reply);
     }
 }

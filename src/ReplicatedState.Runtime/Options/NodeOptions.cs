@@ -74,6 +74,9 @@ public sealed record NodeOptions
     /// </summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 
+    /// <summary>The most bytes of large calls that wait at once. A transfer of leadership holds up to one backlog of them.</summary>
+    internal long PendingBytesMax => 2 * Math.Clamp(Raft.BacklogBytes, Transport.MaxMessageSize, long.MaxValue / 2);
+
     /// <summary>
     /// The most bytes of paged results that this node keeps for its clients; a single result may exceed it. Default: 256 MiB.
     /// </summary>

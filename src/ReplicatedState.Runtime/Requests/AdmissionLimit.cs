@@ -1,11 +1,16 @@
 namespace ReplicatedState.Runtime.Requests;
 
-/// <summary>Limits the number of calls that are under way on a node. Any thread.</summary>
+/// <summary>Limits the number of calls that are under way on a node, and the bytes of large ones. Any thread.</summary>
 /// <remarks>Watches are counted apart, with the same limit. They mostly wait, and must not take the places of commands.</remarks>
-internal sealed class AdmissionLimit(int callsMax)
+internal sealed class AdmissionLimit(int callsMax, long bytesMax)
 {
+    /// <summary>The number of calls limits the memory of smaller payloads, so they needn't be counted.</summary>
+    private const int SmallBytesMax = 8 * 1024;
+
     private int _calls;
     private int _watches;
+    private long _commandBytes;
+    private long _readBytes;
 
     /// <summary>Calls under way, without watches.</summary>
     public int Calls => Volatile.Read(ref _calls);
@@ -25,6 +30,28 @@ internal sealed class AdmissionLimit(int callsMax)
 
     /// <summary>A call has ended.</summary>
     public void Leave(RequestKind kind) => Interlocked.Decrement(ref CountOf(kind));
+
+    /// <summary>Counts a call's payload until it is released; false if there is no room. A single call may exceed the limit.</summary>
+    public bool TryCharge(NodeRequest request)
+    {
+        int bytes = request.Payload.Length;
+        if (bytes <= SmallBytesMax)
+            return true;
+        if (Interlocked.Add(ref BytesOf(request.Kind), bytes) > Math.Max(bytesMax, bytes))
+        {
+            Refund(request);
+            return false;
+        }
+
+        request.ChargedTo = this;
+        return true;
+    }
+
+    /// <summary>A payload that was counted is about to be released.</summary>
+    public void Refund(NodeRequest request) => Interlocked.Add(ref BytesOf(request.Kind), -request.Payload.Length);
+
+    /// <summary>Queries keep their payloads while they wait for a slow machine, and must not hold up the commands of others.</summary>
+    private ref long BytesOf(RequestKind kind) => ref kind == RequestKind.Command ? ref _commandBytes : ref _readBytes;
 
     private ref int CountOf(RequestKind kind) => ref kind == RequestKind.Watch ? ref _watches : ref _calls;
 }

@@ -51,6 +51,9 @@ public abstract class NodeRequest
     /// <summary>Commands: the machine version that has to be in effect, as the node found it when it admitted the call.</summary>
     internal int Since { get; set; }
 
+    /// <summary>The limit that counts the payload's bytes, until it is released; null if none does.</summary>
+    internal AdmissionLimit? ChargedTo { get; set; }
+
     /// <summary>A waiting watch has no event before this offset, although the machine may have dropped the events up to it since.</summary>
     internal Events.EventOffset WatchedTo { get; set; }
 
@@ -85,6 +88,8 @@ public abstract class NodeRequest
     /// <summary>Releases the payload, unless that was done before.</summary>
     internal void ReleasePayload()
     {
+        ChargedTo?.Refund(this);
+        ChargedTo = null;
         Payload.Release();
         Payload = default;
     }

@@ -96,6 +96,30 @@ public sealed class CallTests
     }
 
     [Fact]
+    public void Large_commands_beyond_the_limit_of_waiting_bytes_are_refused_at_once_and_other_calls_are_not()
+    {
+        var cluster = new TestCluster(1, raft: TestCluster.Raft with { BacklogBytes = 256 * 1024 });
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Transport = node.Options.Transport with { MaxMessageSize = 128 * 1024 } };
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        string key = new('x', 100 * 1024);
+        byte[] large = Tally.Add(key, 1);
+
+        // The second round shows that executed and refused calls have both freed their bytes.
+        for (int round = 0; round < 2; round++)
+        {
+            TestCall[] calls = [.. Enumerable.Range(0, 7).Select(_ => node.Command(large)), node.Command(Tally.Add("a", 1))];
+
+            Assert.Equal([5, 6], calls.Index().Where(static call => call.Item.IsComplete).Select(static call => call.Index));
+            Assert.Equal((ReplyStatus.Overloaded, ReplyCodes.LeaderBusy), (calls[5].Status, calls[5].Code));
+            TestCall query = node.Query(Tally.TotalOf(key));
+            cluster.RunUntil(() => query.IsComplete && calls.All(static call => call.IsComplete));
+            Assert.Equal(ReplyStatus.Ok, query.Status);
+        }
+    }
+
+    [Fact]
     public void Invalid_commands_are_refused_with_a_reason_before_they_are_logged()
     {
         TestCluster cluster = TestCluster.Formed(1);
