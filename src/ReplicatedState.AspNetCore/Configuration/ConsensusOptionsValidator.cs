@@ -124,8 +124,8 @@ internal static class ConsensusOptionsValidator
         RequireAtLeast("raft.snapshot_threshold", raft.SnapshotThreshold, 0, report);
         RequireAtLeast("raft.trailing_logs", raft.TrailingLogs, 0, report);
         RequireAtLeast("raft.log_cache_size", raft.LogCacheSize, 1, report);
-        RequireAtLeast("raft.max_append_entries", raft.MaxAppendEntries, 1, report);
-        RequireAtLeast("raft.replication_batch_size", raft.ReplicationBatchSize, 1, report);
+        RequireBetween("raft.max_append_entries", raft.MaxAppendEntries, 1, 65_536, null, report);
+        RequireBetween("raft.replication_batch_size", raft.ReplicationBatchSize, 1, 65_536, null, report);
     }
 
     private static void ValidateStorage(ConsensusOptions options, ConfigurationReport report)
@@ -162,6 +162,7 @@ internal static class ConsensusOptionsValidator
         if (storage.Path.StartsWith('~'))
             report.Refuse($"storage.path: '{storage.Path}' begins with '~', which only a shell replaces: write the home directory out");
         RequireAtLeast("storage.max_batch_size", storage.MaxBatchSize, 1, report);
+        RequireBetween("storage.low_space_percent", storage.LowSpacePercent, 0, 25, null, report);
         RequirePositive("storage.max_batch_delay", storage.MaxBatchDelay, report);
         RequireAtLeast("storage.bolt_options.timeout", storage.LockTimeout, TimeSpan.Zero, report);
         RequireBetween("storage.badger_options.mem_table_size", storage.MemTableSize, 1L << 20, 1L << 34, ByteSize.Format, report);
@@ -175,7 +176,7 @@ internal static class ConsensusOptionsValidator
         TransportSection transport = options.Transport;
         if (transport.Type is not ("grpc" or "tcp"))
             report.Refuse($"transport.type: there is no transport '{transport.Type}': use grpc or tcp");
-        RequireAtLeast("transport.max_message_size", transport.MaxMessageSize, 64 * 1024, report);
+        RequireBetween("transport.max_message_size", transport.MaxMessageSize, 64 << 10, 256 << 20, ByteSize.Format, report);
         RequireBetween("transport.compression_level", transport.CompressionLevel, 0, 9, null, report);
         if (transport is { EnableCompression: true, CompressionLevel: 0 })
             report.Warn("transport.compression_level: 0 doesn't compress: use 1 to 9, or leave transport.enable_compression off");

@@ -13,6 +13,23 @@ internal static class EncryptionRules
             report.Refuse("security.encryption_key is set, and nothing would be encrypted: set security.enable_encryption");
     }
 
+    /// <summary>Refuses a change on an encrypted node after which it might not start.</summary>
+    /// <exception cref="InvalidConfigurationException">The key was removed, or its file was overwritten.</exception>
+    public static void RefuseChange(NodeConfiguration running, NodeConfiguration changed)
+    {
+        if (changed.Keys.Current is not { } key)
+            throw new InvalidConfigurationException(
+                "security.enable_encryption can't be turned off, and the next start needs the key: replace the node instead");
+
+        // Whoever overwrote the file by mistake puts the old key back, which must still open the data then.
+        EncryptionKey? inUse = running.Keys.Current;
+        bool isOverwritten = changed.Options.Security.EncryptionKey == running.Options.Security.EncryptionKey && key.Id != inUse?.Id;
+        if (isOverwritten && changed.Keys.Previous?.Id != inUse?.Id)
+            throw new InvalidConfigurationException(
+                $"security.encryption_key: its file holds the key {key}, and the next start needs {inUse}: "
+                + "put that back, or set it as security.previous_encryption_key");
+    }
+
     /// <summary>Null if the key isn't set, or is refused.</summary>
     public static EncryptionKey? Read(string name, string source, string contentRoot, ConfigurationReport report)
     {

@@ -61,17 +61,24 @@ internal sealed class Cipher(EncryptionKey key) : IDisposable
     /// <summary>The content of a record; null if the record or its context was changed.</summary>
     public byte[]? Decrypt(ReadOnlySpan<byte> record, ReadOnlySpan<byte> context)
     {
-        if (KeyIdOf(record) != key.Id)
-            return null;
-        byte[] plain = new byte[record.Length - OverheadBytes];
+        byte[] plain = new byte[Math.Max(0, record.Length - OverheadBytes)];
+        return TryDecrypt(record, context, plain) ? plain : null;
+    }
+
+    /// <summary>Writes a record's content to the beginning of <paramref name="into"/>. False if record or context was changed.</summary>
+    public bool TryDecrypt(ReadOnlySpan<byte> record, ReadOnlySpan<byte> context, Span<byte> into)
+    {
+        if (record.Length < OverheadBytes || KeyIdOf(record) != key.Id)
+            return false;
         try
         {
-            _aes.Decrypt(record[NonceAt..TagAt], record[OverheadBytes..], record[TagAt..OverheadBytes], plain, context);
-            return plain;
+            ReadOnlySpan<byte> text = record[OverheadBytes..];
+            _aes.Decrypt(record[NonceAt..TagAt], text, record[TagAt..OverheadBytes], into[..text.Length], context);
+            return true;
         }
         catch (AuthenticationTagMismatchException)
         {
-            return null;
+            return false;
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed class DataProtection
         KeyRing keys = found ?? new KeyRing(directory.Disk, directory.KeysPath, identity.RaftId, master, entropy);
         var encryption = new DirectoryEncryption(directory, keys, openLogStore, checkLog, log);
         if (found is null)
-            encryption.RefuseDamaged();
+            encryption.Check();
         keys.Renew(master);
         // The identity gets its new format before anything is encrypted.
         directory.WriteIdentity(identity);

@@ -14,12 +14,16 @@ internal sealed class DirectoryEncryption(
 {
     private const ulong ProgressEntries = 250_000;
 
+    /// <summary>For zeros ahead of the writes, and for the records that aren't entries.</summary>
+    private const int SpareBytes = 16 * 1024 * 1024;
+
     private readonly IDisk _disk = directory.Disk;
     private readonly string _copyPath = Path.Combine(directory.Path, "raft.copy");
 
     /// <summary>Refuses, before anything is changed, a directory that couldn't be encrypted to its end.</summary>
-    /// <exception cref="StorageFailedException">A snapshot is missing or damaged.</exception>
-    public void RefuseDamaged()
+    /// <exception cref="StorageFailedException">A snapshot is missing or damaged, or the disk lacks the space.</exception>
+    /// <exception cref="LogReadException">An entry is missing or damaged.</exception>
+    public void Check()
     {
         using ILogStore store = openLogStore(directory);
         checkLog(store);
@@ -31,8 +35,15 @@ internal sealed class DirectoryEncryption(
             if (position.Index > 0 && snapshots.FindNewest(group)?.IsOf(group, position) != true)
                 throw new StorageFailedException(
                     $"The data in {directory.Path} can't be encrypted: the snapshot of group {group} at {position} is missing or damaged. "
-                    + "Start the node without encryption until it has a new snapshot.");
+                    + "Start the node without encryption until it has a new snapshot. A retired machine takes none: replace the node.");
         }
+
+        // One snapshot is copied at a time, and all before the log.
+        long[] sizes = [.. SnapshotFolders().SelectMany(FilesIn).Where(IsComplete).Select(SizeOf)];
+        long growth = sizes.Sum(static size => FileEncryptor.SizeFor(size) - size);
+        if (sizes.Length > 0)
+            RequireSpace(directory.SnapshotPath, sizes.Max() + growth);
+        RequireSpace(directory.Path, BytesToCopy(store) + growth);
     }
 
     /// <summary>Does what is left to do.</summary>
@@ -40,8 +51,8 @@ internal sealed class DirectoryEncryption(
     {
         if (keys.Stage == EncryptionStage.Begun)
         {
-            EncryptSnapshots();
             Empty(_copyPath);
+            EncryptSnapshots();
             using (ILogStore plain = openLogStore(directory), copy = new EncryptedLogStore(OpenCopy(), keys))
             {
                 checkLog(plain);
@@ -77,6 +88,22 @@ internal sealed class DirectoryEncryption(
             _disk.DeleteDirectory(_copyPath);
     }
 
+    private void RequireSpace(string path, long bytes)
+    {
+        if (_disk.FreeBytes(path) is var free && free < bytes + SpareBytes)
+            throw new StorageFailedException(
+                $"The data in {path} can't be encrypted: that needs {bytes + SpareBytes} free bytes, and the disk has {free}. "
+                + "Free some space, or start the node without encryption.");
+    }
+
+    /// <summary>The copy, and the growth of the log beside it. ZoneTree also holds entries twice while it merges them.</summary>
+    private long BytesToCopy(ILogStore store)
+    {
+        int copies = LogStoreType.Of(directory) == "zonetree" ? 2 : 1;
+        return store.Groups.SelectMany(group => EntriesOf(store, group, "checking")).Sum(entry =>
+            (copies * (long)JournalRecord.SizeOf(entry.Payload.Length + Cipher.OverheadBytes)) + Cipher.OverheadBytes + sizeof(long));
+    }
+
     /// <summary>Another store may need its files to find its database.</summary>
     private bool IsEmbedded() => LogStoreType.Of(directory) is "zonetree" or "journal";
 
@@ -87,34 +114,47 @@ internal sealed class DirectoryEncryption(
         foreach (GroupId group in from.Groups)
         {
             StoredGroup stored = from.Load(group);
-            to.Rewrite(group, stored.HardState, stored.Snapshot, Entries(group, stored.Snapshot.Index, stored.LastIndex));
+            to.Rewrite(group, stored.HardState, stored.Snapshot, EntriesOf(from, group, work));
         }
 
         to.Sync();
+    }
 
-        IEnumerable<Entry> Entries(GroupId group, ulong above, ulong last)
+    private IEnumerable<Entry> EntriesOf(ILogStore store, GroupId group, string work)
+    {
+        StoredGroup stored = store.Load(group);
+        foreach (Entry entry in store.Range(group, stored.Snapshot.Index, stored.LastIndex))
         {
-            foreach (Entry entry in from.Range(group, above, last))
-            {
-                if ((entry.Index - above) % ProgressEntries == 1)
-                    Report($"{work} the log of group {group}, at entry {entry.Index} of {last}");
-                yield return entry;
-            }
+            if ((entry.Index - stored.Snapshot.Index) % ProgressEntries == 1)
+                Report($"{work} the log of group {group}, at entry {entry.Index} of {stored.LastIndex}");
+            yield return entry;
         }
     }
 
     private void EncryptSnapshots()
     {
-        foreach (string folder in _disk.ListDirectories(directory.SnapshotPath).Select(name => Path.Combine(directory.SnapshotPath, name)))
+        foreach (string folder in SnapshotFolders())
         {
-            ILookup<bool, string> isComplete = _disk.ListFiles(folder)
-                .ToLookup(static name => Path.GetExtension(name) == SnapshotStore.SnapshotSuffix, name => Path.Combine(folder, name));
+            ILookup<bool, string> isComplete = FilesIn(folder).ToLookup(IsComplete);
             foreach (string path in isComplete[false])
                 _disk.Delete(path);
             foreach (string path in isComplete[true])
                 EncryptSnapshot(path);
             _disk.SyncDirectory(folder);
         }
+    }
+
+    private IEnumerable<string> SnapshotFolders() =>
+        _disk.ListDirectories(directory.SnapshotPath).Select(name => Path.Combine(directory.SnapshotPath, name));
+
+    private IEnumerable<string> FilesIn(string folder) => _disk.ListFiles(folder).Select(name => Path.Combine(folder, name));
+
+    private static bool IsComplete(string path) => Path.GetExtension(path) == SnapshotStore.SnapshotSuffix;
+
+    private long SizeOf(string path)
+    {
+        using IStorageFile file = _disk.Open(path, FileOpenMode.Existing);
+        return file.Length;
     }
 
     private void EncryptSnapshot(string path)

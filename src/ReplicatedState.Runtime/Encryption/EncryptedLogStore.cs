@@ -15,10 +15,12 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 {
     private const int ContextBytes = 4 + 8 + 8 + 8 + 1;
     private const int NoncesPerDraw = 64;
+    private const int BufferBytesMin = 256 * 1024;
     private const int BufferBytesMax = 8 * 1024 * 1024;
 
     private readonly Persist _entries = new();
-    private PayloadSlab _buffer = new(new byte[256 * 1024]);
+    private PayloadSlab _buffer = new(new byte[BufferBytesMin]);
+    private bool _hadLargeWrite;
     private Cipher? _writing;
     private volatile StorageFailedException? _failure;
 
@@ -78,7 +80,13 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 
     public bool Maintain() => Inner.Maintain();
 
-    public bool TrimMemory() => Inner.TrimMemory();
+    public bool TrimMemory()
+    {
+        if (!_hadLargeWrite && _buffer.Bytes.Length > BufferBytesMin)
+            _buffer = new PayloadSlab(new byte[BufferBytesMin]);
+        _hadLargeWrite = false;
+        return Inner.TrimMemory();
+    }
 
     public void Dispose()
     {
@@ -115,6 +123,7 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
         long bytes = 0;
         foreach (Entry entry in entries)
             bytes += Cipher.OverheadBytes + entry.Payload.Length;
+        _hadLargeWrite |= bytes > BufferBytesMin;
         int wanted = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Min(bytes, BufferBytesMax));
         return wanted > _buffer.Bytes.Length ? _buffer = new PayloadSlab(new byte[wanted]) : _buffer;
     }

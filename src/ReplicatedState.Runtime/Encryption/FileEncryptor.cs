@@ -41,9 +41,8 @@ internal sealed class FileEncryptor : IDisposable
     /// <summary>The size of the file for a size of its content.</summary>
     public static long SizeFor(long plainBytes) => HeaderBytes + plainBytes + (((plainBytes / BlockBytes) + 1) * Cipher.OverheadBytes);
 
-    public static byte[] ContextOf(long block)
+    public static Span<byte> ContextOf(long block, Span<byte> context)
     {
-        byte[] context = new byte[sizeof(long)];
         BinaryPrimitives.WriteInt64LittleEndian(context, block);
         return context;
     }
@@ -76,7 +75,8 @@ internal sealed class FileEncryptor : IDisposable
 
     private void EndBlock()
     {
-        _output.Advance(_cipher.Encrypt(_block.AsSpan(0, _filled), ContextOf(_cipher.Records), _entropy, _output.GetSpan(RecordBytes)));
+        Span<byte> context = ContextOf(_cipher.Records, stackalloc byte[sizeof(long)]);
+        _output.Advance(_cipher.Encrypt(_block.AsSpan(0, _filled), context, _entropy, _output.GetSpan(RecordBytes)));
         _filled = 0;
     }
 }

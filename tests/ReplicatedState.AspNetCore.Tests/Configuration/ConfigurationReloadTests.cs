@@ -9,6 +9,7 @@ using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.AspNetCore.Tests.Endpoints;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
+using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Storage;
 
@@ -86,6 +87,58 @@ public sealed class ConfigurationReloadTests : IDisposable
     }
 
     [Fact]
+    public async Task An_encrypted_node_keeps_its_key_if_the_key_is_removed_or_its_file_is_overwritten()
+    {
+        WriteKey("first.key", 1);
+        WriteSecurity("encryption_key: 'file:first.key'");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+
+        Write("");
+        await LoggedAsync("security.enable_encryption can't be turned off");
+        WriteKey("first.key", 2);
+        WriteSecurity("encryption_key: 'file:first.key'");
+        await LoggedAsync("put that back, or set it as security.previous_encryption_key");
+
+        Assert.Single(_messages.All, static message => message.Contains("are encrypted with the key", StringComparison.Ordinal));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("first.key")]
+    [InlineData("second.key")]
+    public async Task A_key_changes_once_its_files_have_arrived_after_the_configuration(string file)
+    {
+        WriteKey("first.key", 1);
+        WriteSecurity("encryption_key: 'file:first.key'");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+        WriteSecurity($"encryption_key: 'file:{file}', previous_encryption_key: 'file:old.key'");
+        await LoggedAsync("so the node keeps its settings");
+
+        EncryptionKey next = WriteKey(file, 2);
+        WriteKey("old.key", 1);
+
+        await LoggedAsync($"are encrypted with the key {next}");
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_plain_node_takes_a_key_only_with_a_restart()
+    {
+        Write("");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+
+        WriteKey("first.key", 1);
+        WriteSecurity("encryption_key: 'file:first.key'");
+
+        await LoggedAsync("after a restart of the node: security.enable_encryption, security.encryption_key.");
+        Assert.DoesNotContain("taken over", $"{_messages}", StringComparison.Ordinal);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_starting_node_waits_for_the_previous_process_to_leave_the_data_directory()
     {
         IDisk disk = LocalDisk.ForThisSystem();
@@ -111,6 +164,15 @@ public sealed class ConfigurationReloadTests : IDisposable
     private void Write(string keys) => File.WriteAllText(
         Path.Combine(_root, "consensus.yaml"),
         $"consensus:\n  bind_port: {_port}\n  http_port: 0\n  storage: {{ low_space: 0 }}\n  {keys}\n");
+
+    private void WriteSecurity(string keys) => Write($"security: {{ enable_encryption: true, {keys} }}");
+
+    private EncryptionKey WriteKey(string file, byte filling)
+    {
+        byte[] key = [.. Enumerable.Repeat(filling, 32)];
+        File.WriteAllText(Path.Combine(_root, file), Convert.ToBase64String(key));
+        return new EncryptionKey(key);
+    }
 
     private Task LoggedAsync(string text) => Eventually.HoldsAsync(
         $"the message '{text}'",

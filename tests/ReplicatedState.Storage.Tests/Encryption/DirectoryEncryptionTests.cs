@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Encryption;
@@ -69,6 +70,39 @@ public sealed class DirectoryEncryptionTests
         Assert.Contains("can't be encrypted", Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
         disk.FlipBit("/data/snap/1/2-4.snap", 30, 0);
         Assert.Equal(expected, Start(disk, "journal"));
+    }
+
+    [Theory]
+    [InlineData("zonetree", 0, 20_000)]
+    [InlineData("zonetree", 100_000, 200)]
+    [InlineData("journal", 0, 20_000)]
+    [InlineData("journal", 100_000, 200)]
+    public void Too_little_space_is_refused_before_any_change_and_the_space_that_the_refusal_names_is_enough(
+        string store, int bytes, int entries)
+    {
+        SimulatedDisk disk = Filled(store);
+        var (group, random) = (new GroupId(4), new Random(1));
+        using (ILogStore log = Open(disk, store))
+        {
+            log.Rewrite(group, new HardState(3, new RaftId(9), 0), SnapshotMeta.None, Enumerable.Range(1, entries).Select(Random));
+            log.Sync();
+        }
+
+        string expected = Start(disk, store);
+        disk.CapacityBytes = disk.UsedBytes + (17 * 1024 * 1024); // enough for the snapshots
+        string refusal = Assert.Throws<StorageFailedException>(() => Start(disk, store, First)).Message;
+        Assert.False(disk.FileExists("/data/keys"));
+        long[] named = [.. Regex.Matches(refusal, "[0-9]+").Select(static number => long.Parse(number.Value, provider: null))];
+
+        disk.CapacityBytes += named[0] - named[1] + (16 * 1024); // each opening of a journal begins a segment
+        Assert.True(expected == Start(disk, store, First));
+
+        Entry Random(int index)
+        {
+            byte[] payload = new byte[bytes];
+            random.NextBytes(payload);
+            return new Entry((ulong)index, 2, EntryKind.Command, index, Payload.Of(payload));
+        }
     }
 
     /// <summary>The store "elsewhere" stands for a database: its content outlasts the files in the data directory.</summary>

@@ -39,6 +39,50 @@ public sealed class EncryptedRecordTests
     }
 
     [Fact]
+    public void The_buffer_of_a_large_write_is_freed_after_a_whole_interval_without_one()
+    {
+        using var store = new EncryptedLogStore(new MemoryLogStore(), KeysOn(_disk));
+        const int Bytes = 1_000_000;
+        ulong index = 0;
+        BytesToWrite();
+
+        store.TrimMemory();
+        Assert.InRange(BytesToWrite(), 0, (2 * Bytes) - 1);
+        store.TrimMemory();
+        store.TrimMemory();
+        Assert.InRange(BytesToWrite(), 2 * Bytes, long.MaxValue);
+
+        // The inner store makes one copy.
+        long BytesToWrite()
+        {
+            var operation = new Persist { Entries = { new Entry(++index, 1, EntryKind.Command, 0, Payload.Of(new byte[Bytes])) } };
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            store.Write(Group, operation);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    [Fact]
+    public void Reading_a_file_allocates_no_blocks_and_a_damaged_block_spoils_no_other()
+    {
+        byte[] content = new byte[100 * FileEncryptor.BlockBytes];
+        new Random(1).NextBytes(content);
+        var encrypted = new EncryptedDisk(_disk, KeysOn(_disk));
+        encrypted.Replace("/data/file", content);
+        _disk.FlipBit("/data/file", FileEncryptor.HeaderBytes + (99 * FileEncryptor.RecordBytes) + 100, 0);
+        using IStorageFile file = encrypted.Open("/data/file", FileOpenMode.Existing);
+        byte[] read = new byte[99 * FileEncryptor.BlockBytes];
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        file.Read(0, read);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, FileEncryptor.BlockBytes);
+
+        Assert.Throws<InvalidSnapshotException>(() => file.Read(read.Length, new byte[1]));
+        file.Read(read.Length - 100, read.AsSpan(^100..));
+        Assert.True(content.AsSpan().StartsWith(read));
+    }
+
+    [Fact]
     public void Each_entry_of_a_write_has_a_nonce_of_its_own()
     {
         var inner = new MemoryLogStore();

@@ -18,6 +18,8 @@ internal sealed partial class ConfigurationReload(
     ReplicatedNode node,
     ILogger<ConfigurationReload> logger) : IDisposable
 {
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
 
     /// <summary>The application's own files, such as appsettings.json, that had keys of the node when it last took them over.</summary>
@@ -26,6 +28,8 @@ internal sealed partial class ConfigurationReload(
     private NodeConfiguration? _seen;
     private string? _trouble;
     private IDisposable? _registration;
+    private bool _isRetryDue;
+    private volatile bool _isDisposed;
 
     /// <summary>Begins to follow changes. The node must have been started.</summary>
     public void Start()
@@ -38,7 +42,11 @@ internal sealed partial class ConfigurationReload(
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _registration?.Dispose();
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _registration?.Dispose();
+    }
 
     private void Reload()
     {
@@ -48,7 +56,7 @@ internal sealed partial class ConfigurationReload(
             {
                 if (FindTrouble() is { } invalid)
                     throw new InvalidConfigurationException(invalid);
-                NodeConfiguration changed = source.Read();
+                NodeConfiguration changed = Read();
                 node.Adjust(NodeFactory.OptionsOf(changed));
                 options.Replace(changed.Options);
                 Report(changed.Options);
@@ -67,11 +75,44 @@ internal sealed partial class ConfigurationReload(
         }
     }
 
+    /// <summary>A file that the configuration names may arrive after it, and nothing announces that. So a refusal is retried.</summary>
+    private NodeConfiguration Read()
+    {
+        try
+        {
+            NodeConfiguration changed = source.Read();
+            if (started.Keys.Current is not null)
+                EncryptionRules.RefuseChange(_seen ?? started, changed);
+            return changed;
+        }
+        catch (InvalidConfigurationException) when (!_isRetryDue)
+        {
+            _isRetryDue = true;
+            _ = RetryAsync();
+            throw;
+        }
+    }
+
+    private async Task RetryAsync()
+    {
+        await Task.Delay(RetryInterval, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (_gate)
+        {
+            _isRetryDue = false;
+            if (!_isDisposed && _trouble is not null)
+                Reload();
+        }
+    }
+
+    /// <summary>A running node can change its encryption key, but can't begin to encrypt.</summary>
+    private bool IsLive(ConsensusKey key) =>
+        key.IsLive && (started.Keys.Current is not null || !key.Path.EndsWith("encryption_key", StringComparison.Ordinal));
+
     private void Report(ConsensusOptions changed)
     {
         ConsensusOptions seen = (_seen ?? started).Options;
         ConsensusKey[] keys = [.. ConsensusKeys.All.Where(key => key.Show(seen) != key.Show(changed))];
-        IEnumerable<string> taken = keys.Where(static key => key.IsLive).Select(static key => key.Path);
+        IEnumerable<string> taken = keys.Where(IsLive).Select(static key => key.Path);
         if (!UsersOf(changed).SequenceEqual(UsersOf(seen)))
             taken = taken.Append("admin_api.users");
         string live = string.Join(", ", taken);
@@ -80,7 +121,7 @@ internal sealed partial class ConfigurationReload(
 
         // A key that has its value of the start again needs no restart.
         IEnumerable<string> others = keys
-            .Where(key => !key.IsLive && key.Show(started.Options) != key.Show(changed))
+            .Where(key => !IsLive(key) && key.Show(started.Options) != key.Show(changed))
             .Select(static key => key.Path);
         if (PeersOf(changed) != PeersOf(seen))
             others = others.Append("peers");
