@@ -38,4 +38,14 @@ public sealed class BankTests
     [Fact]
     public Task A_deposit_that_could_overflow_a_balance_is_rejected() =>
         Assert.ThrowsAsync<CommandRejectedException>(() => new InMemoryBankClient().OpenAsync("Ann", long.MaxValue).AsTask());
+
+    [Fact]
+    public async Task An_account_whose_event_is_too_large_is_not_opened()
+    {
+        var bank = new InMemoryBankClient();
+
+        await Assert.ThrowsAsync<CommandRejectedException>(() => bank.OpenAsync(new string('x', 2_000_000), 100).AsTask());
+
+        Assert.Empty(await bank.AccountsAsync());
+    }
 }

@@ -27,8 +27,8 @@ public sealed partial class Bank
         if (deposit > DepositMax)
             throw new CommandRejectedException("invalid_amount", $"A deposit is at most {DepositMax}.");
         var account = new Account(context.NewGuid(), owner, deposit, context.Now);
+        context.Emit(account); // first: it rejects a huge event, and nothing is rolled back
         _accounts.Add(account.Number, account);
-        context.Emit(account);
         return account;
     }
 

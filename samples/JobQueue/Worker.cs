@@ -4,7 +4,7 @@ using ReplicatedState.AspNetCore;
 namespace JobQueueSample;
 
 /// <summary>Runs the due jobs, on the leader only. If a call to the cluster throws, the base class starts the loop again.</summary>
-internal sealed class Worker(IJobsClient jobs, Mailer mailer, IConsensusService consensus, ILogger<Worker> logger)
+internal sealed partial class Worker(IJobsClient jobs, Mailer mailer, IConsensusService consensus, ILogger<Worker> logger)
     : LeaderElectedBackgroundService(consensus, logger)
 {
     protected override async Task ExecuteAsync(long fencingNumber, CancellationToken leadership)
@@ -33,12 +33,17 @@ internal sealed class Worker(IJobsClient jobs, Mailer mailer, IConsensusService 
         attempt.CancelAfter(TimeSpan.FromSeconds(Jobs.AttemptSeconds));
         try
         {
-            await mailer.SendAsync(job.Id, job.Recipient, attempt.Token);
+            // Work that ignores its token must not stop the queue.
+            await mailer.SendAsync(job.Id, job.Recipient, attempt.Token).WaitAsync(attempt.Token);
             return null;
         }
         catch (Exception error) when (!leadership.IsCancellationRequested)
         {
+            LogFailed(logger, error, job.Id, job.Attempt);
             return error.Message;
         }
     }
+
+    [LoggerMessage(LogLevel.Warning, "Job {JobId}: attempt {Attempt} has failed.")]
+    private static partial void LogFailed(ILogger logger, Exception error, long jobId, int attempt);
 }

@@ -92,6 +92,8 @@ public sealed class HazardTests
     [InlineData("RSM1010", "[Command] public string Do(DateTime day) => ⟦string.Format(\"{0}\", day)⟧;")]
     [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦Math.Pow(x, 1.5)⟧;")]
     [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦Math.Exp(x)⟧;")]
+    [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦double.Lerp(x, 3, 0.1)⟧;")]
+    [InlineData("RSM1011", "[Command] public int Do(float x) => ⟦float.ConvertToIntegerNative<int>(x)⟧;")]
     [InlineData("RSM1011", "[Command] public double Do(double x) => ⟦double.Pow(x, 1.5)⟧;")]
     [InlineData("RSM1011", "[Command] public float Do(float x) => ⟦float.SinPi(x)⟧ + float.Sqrt(x);")]
     [InlineData("RSM1012", "[Command] public DateTime Do(DateTime day) => ⟦day.ToLocalTime()⟧;")]

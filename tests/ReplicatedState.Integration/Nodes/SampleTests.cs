@@ -16,6 +16,18 @@ public sealed class SampleTests
     }
 
     [Fact]
+    public async Task One_idempotency_key_takes_two_different_locks()
+    {
+        await using var sample = new SampleReadme("Locks");
+        await sample.StartOneAsync();
+        var key = Guid.NewGuid();
+
+        await sample.SendAsync(0, "POST", "/locks/a?owner=ada&seconds=600", key);
+
+        Assert.Matches("\"token\":2,", await sample.SendAsync(0, "POST", "/locks/b?owner=ada&seconds=600", key));
+    }
+
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Running_waiting_and_scheduled_jobs_are_done_after_the_leader_is_killed()
     {

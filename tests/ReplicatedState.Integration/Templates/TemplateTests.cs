@@ -31,6 +31,8 @@ public sealed class TemplateTests(PackedFeed feed)
 
         string orders = Path.Combine(work, "Orders");
         await dotnet.RunAsync(orders, "build", "src/Orders", "-warnaserror");
+        Assert.Equal("true", (await dotnet.RunAsync(orders, "msbuild", "src/Orders.Machines", "-getProperty:EnableAotAnalyzer")).Trim());
+        Assert.DoesNotMatch("ReadyToRun|<!--", await File.ReadAllTextAsync(Path.Combine(orders, "README.md")));
         await RunServiceAsync(dotnet, orders);
     }
 
@@ -65,6 +67,13 @@ public sealed class TemplateTests(PackedFeed feed)
             using HttpResponseMessage added = await http.PostAsync(new Uri("/counters/visits?amount=3", UriKind.Relative), null);
             Assert.Equal("3", await added.Content.ReadAsStringAsync());
             Assert.Equal("3", await http.GetStringAsync(new Uri("/counters/visits", UriKind.Relative)));
+
+            http.DefaultRequestHeaders.Add("Idempotency-Key", $"{Guid.NewGuid()}");
+            for (int i = 0; i < 2; i++)
+            {
+                using HttpResponseMessage repeated = await http.PostAsync(new Uri("/counters/visits?amount=1", UriKind.Relative), null);
+                Assert.Equal("4", await repeated.Content.ReadAsStringAsync());
+            }
         }
         finally
         {

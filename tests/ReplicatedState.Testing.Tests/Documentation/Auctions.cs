@@ -35,9 +35,9 @@ public sealed partial class Auctions
         if (context.Timer is null)
             throw new CommandRejectedException("timer_only", "Only the lot's timer closes it.");
         Lot closed = _lots[lot] with { IsOpen = false };
-        _lots[lot] = closed;
         if (closed.Bidder is { } buyer)
             context.Emit(new Sale(lot, buyer, closed.Price));
+        _lots[lot] = closed;
     }
 
     [Query]

@@ -14,7 +14,7 @@ public sealed partial class Counters
     {
         if (amount == 0)
             throw new CommandRejectedException("nothing_to_add", "An amount of 0 changes nothing.");
-        return _values[name] = _values.GetValueOrDefault(name) + amount;
+        return _values[name] = checked(_values.GetValueOrDefault(name) + amount);
     }
 
     /// <summary>The value of a counter; 0 if nothing was added to it.</summary>

@@ -1,6 +1,7 @@
 #if (nativeAot)
 using System.Text.Json.Serialization;
 #endif
+using Microsoft.AspNetCore.Mvc;
 using ReplicatedService;
 
 #if (nativeAot)
@@ -14,8 +15,10 @@ builder.AddReplicatedState().AddStateMachine<Counters>();
 WebApplication app = builder.Build();
 app.UseReplicatedStateProblems(); // answers 409 with the reason if a command is rejected, 503 if there is no leader, and so on
 app.MapReplicatedState();
-app.MapPost("/counters/{name}", (string name, long amount, ICountersClient counters, CancellationToken stop) =>
-    counters.AddAsync(name, amount, stop));
+// A caller that got no answer repeats its request with the same key, and the amount is added once.
+app.MapPost("/counters/{name}", (
+    string name, long amount, [FromHeader(Name = "Idempotency-Key")] Guid? key, ICountersClient counters, CancellationToken stop) =>
+    (key is null ? counters : counters.WithIdempotencyKey($"{key}")).AddAsync(name, amount, stop));
 app.MapGet("/counters/{name}", (string name, ICountersClient counters, CancellationToken stop) =>
     counters.ValueAsync(name, cancellationToken: stop));
 app.Run();

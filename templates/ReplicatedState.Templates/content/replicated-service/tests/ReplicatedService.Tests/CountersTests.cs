@@ -18,6 +18,7 @@ public sealed class CountersTests : IDisposable
         var counters = new Counters();
         Assert.Equal(2, counters.Add("visits", 2));
         Assert.Equal(5, counters.Add("visits", 3));
+        Assert.Throws<OverflowException>(() => counters.Add("visits", long.MaxValue));
         Assert.Equal(5, counters.Value("visits"));
     }
 
