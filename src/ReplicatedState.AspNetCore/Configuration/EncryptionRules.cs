@@ -10,7 +10,9 @@ internal static class EncryptionRules
         if (security is { EnableEncryption: true, EncryptionKey: "" })
             report.Refuse("security.encryption_key is missing: make one with 'openssl rand -base64 32'");
         else if (security is { EnableEncryption: false, EncryptionKey.Length: > 0 })
-            report.Refuse("security.encryption_key is set, and nothing would be encrypted: set security.enable_encryption");
+            report.Refuse(
+                "security.encryption_key is set, and nothing would be encrypted: set security.enable_encryption. "
+                + "A node whose data is encrypted needs both");
     }
 
     /// <summary>Refuses a change on an encrypted node after which it might not start.</summary>

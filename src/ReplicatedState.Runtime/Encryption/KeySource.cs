@@ -4,7 +4,7 @@ namespace ReplicatedState.Runtime.Encryption;
 internal static class KeySource
 {
     private const int FileBytesMax = 1024;
-    private const string Advice = "make one with 'openssl rand -base64 32'";
+    private const string Advice = "put back the key of the encrypted data, or make a new one with 'openssl rand -base64 32'";
 
     /// <exception cref="FormatException">There is no such key.</exception>
     public static byte[] Read(string source, string directory)

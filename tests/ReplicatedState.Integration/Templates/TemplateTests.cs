@@ -68,11 +68,11 @@ public sealed class TemplateTests(PackedFeed feed)
             Assert.Equal("3", await added.Content.ReadAsStringAsync());
             Assert.Equal("3", await http.GetStringAsync(new Uri("/counters/visits", UriKind.Relative)));
 
-            http.DefaultRequestHeaders.Add("Idempotency-Key", $"{Guid.NewGuid()}");
-            for (int i = 0; i < 2; i++)
+            http.DefaultRequestHeaders.Add("Idempotency-Key", "order-17");
+            foreach ((string name, string value) in new[] { ("visits", "4"), ("visits", "4"), ("other", "1") })
             {
-                using HttpResponseMessage repeated = await http.PostAsync(new Uri("/counters/visits?amount=1", UriKind.Relative), null);
-                Assert.Equal("4", await repeated.Content.ReadAsStringAsync());
+                using HttpResponseMessage repeated = await http.PostAsync(new Uri($"/counters/{name}?amount=1", UriKind.Relative), null);
+                Assert.Equal(value, await repeated.Content.ReadAsStringAsync());
             }
         }
         finally

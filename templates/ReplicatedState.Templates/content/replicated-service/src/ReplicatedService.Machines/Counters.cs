@@ -14,7 +14,10 @@ public sealed partial class Counters
     {
         if (amount == 0)
             throw new CommandRejectedException("nothing_to_add", "An amount of 0 changes nothing.");
-        return _values[name] = checked(_values.GetValueOrDefault(name) + amount);
+        long value = _values.GetValueOrDefault(name);
+        if (amount > 0 ? value > long.MaxValue - amount : value < long.MinValue - amount)
+            throw new CommandRejectedException("overflow", "The counter can't hold that value.");
+        return _values[name] = value + amount;
     }
 
     /// <summary>The value of a counter; 0 if nothing was added to it.</summary>

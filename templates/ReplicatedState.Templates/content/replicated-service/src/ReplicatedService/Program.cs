@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 #if (nativeAot)
 using System.Text.Json.Serialization;
 #endif
@@ -17,11 +19,14 @@ app.UseReplicatedStateProblems(); // answers 409 with the reason if a command is
 app.MapReplicatedState();
 // A caller that got no answer repeats its request with the same key, and the amount is added once.
 app.MapPost("/counters/{name}", (
-    string name, long amount, [FromHeader(Name = "Idempotency-Key")] Guid? key, ICountersClient counters, CancellationToken stop) =>
-    (key is null ? counters : counters.WithIdempotencyKey($"{key}")).AddAsync(name, amount, stop));
+    string name, long amount, [FromHeader(Name = "Idempotency-Key")] string? key, ICountersClient counters, CancellationToken stop) =>
+    (string.IsNullOrEmpty(key) ? counters : counters.WithIdempotencyKey(KeyFor(name, key))).AddAsync(name, amount, stop));
 app.MapGet("/counters/{name}", (string name, ICountersClient counters, CancellationToken stop) =>
     counters.ValueAsync(name, cancellationToken: stop));
 app.Run();
+
+// A key stands for one command, and has at most 64 bytes. A caller may send the same one for two counters.
+static string KeyFor(string name, string key) => Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{key}\n{name}")));
 #if (nativeAot)
 
 // All types that routes read from the body or return, because a native executable can't convert JSON by reflection.

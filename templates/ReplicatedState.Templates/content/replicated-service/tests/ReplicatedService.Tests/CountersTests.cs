@@ -18,8 +18,17 @@ public sealed class CountersTests : IDisposable
         var counters = new Counters();
         Assert.Equal(2, counters.Add("visits", 2));
         Assert.Equal(5, counters.Add("visits", 3));
-        Assert.Throws<OverflowException>(() => counters.Add("visits", long.MaxValue));
         Assert.Equal(5, counters.Value("visits"));
+    }
+
+    [Theory]
+    [InlineData(long.MaxValue, 1)]
+    [InlineData(long.MinValue, -1)]
+    public void An_overflow_is_rejected(long first, long second)
+    {
+        var counters = new Counters();
+        counters.Add("visits", first);
+        Assert.Throws<CommandRejectedException>(() => counters.Add("visits", second));
     }
 
     [Fact]
