@@ -54,6 +54,38 @@ public abstract class SyntaxFix : CodeFixProvider
         return root.AddUsings(directive);
     }
 
+    /// <summary>The list with one more parameter or argument. Comments and line breaks between the others stay.</summary>
+    private protected static SeparatedSyntaxList<T> Insert<T>(SeparatedSyntaxList<T> list, int place, T item)
+        where T : SyntaxNode
+    {
+        SyntaxToken comma = SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space);
+        SyntaxNodeOrTokenList all = list.GetWithSeparators();
+        return SyntaxFactory.SeparatedList<T>(
+            list.Count == 0 ? all.Add(item)
+            : place == 0 ? all.InsertRange(0, [item, comma])
+            : all.InsertRange((2 * place) - 1, [comma, item]));
+    }
+
+    /// <summary>Whether the member around the finding has no more errors afterwards. The rewrite must keep the file's members.</summary>
+    private protected static bool Compiles(Finding finding, CompilationUnitSyntax rewritten)
+    {
+        if (finding.Node.FirstAncestorOrSelf<MemberDeclarationSyntax>() is not { } member)
+            return false;
+
+        // Parsed again, because a tree that was put together may have a shape that its text doesn't have.
+        SyntaxTree before = finding.Model.SyntaxTree;
+        SyntaxTree after = before.WithChangedText(rewritten.GetText());
+        int place = Members(finding.Root).TakeWhile(other => other != member).Count();
+        return Members(after.GetRoot()).ElementAtOrDefault(place) is { } changed
+            && Errors(finding.Model.Compilation.ReplaceSyntaxTree(before, after).GetSemanticModel(after), changed)
+            <= Errors(finding.Model, member);
+
+        static IEnumerable<SyntaxNode> Members(SyntaxNode root) => root.DescendantNodes().OfType<MemberDeclarationSyntax>();
+
+        static int Errors(SemanticModel model, SyntaxNode member) =>
+            model.GetDiagnostics(member.Span).Count(static diagnostic => diagnostic.DefaultSeverity == DiagnosticSeverity.Error);
+    }
+
     private static SyntaxNode NodeOf(SyntaxNode root, Diagnostic diagnostic) =>
         root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true);
 

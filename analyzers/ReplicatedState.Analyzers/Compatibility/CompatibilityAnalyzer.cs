@@ -101,18 +101,21 @@ public sealed class CompatibilityAnalyzer : DiagnosticAnalyzer
         {
             if (files.FindRetired(entry) is { } retired)
                 return new ContractBreak(CompatibilityRules.Reused, retired.Name);
-            if (files.FindShipped(entry) is { } released)
-                return ContractComparison.FindBreak(entry, released, releasedVersion, persisted.Contains(entry.Key));
-            if (entry.IsType && gone.Find(old => old.IsType && old.Name == entry.Name) is { } other)
-                return new ContractBreak(CompatibilityRules.ShapeChanged, $"it was released as {other.Described}");
-            if (entry.HasNumber
-                && gone.Find(old => old.Name == entry.Name && old.IsCall == entry.IsCall && (old.IsCall || old.Kind == entry.Kind))
-                    is { } moved)
+            ContractEntry? released = files.FindShipped(entry);
+
+            // A declaration that took the number of another one has moved. Giving it the other's name would swap their data.
+            if (entry.HasNumber && released?.Name != entry.Name
+                && (released is null ? gone : files.Shipped).FirstOrDefault(old => old.Machine == entry.Machine && old.Name == entry.Name
+                    && old.IsCall == entry.IsCall && (old.IsCall || old.Kind == entry.Kind)) is { } moved)
             {
                 gone.Remove(moved);
                 return new ContractBreak(CompatibilityRules.KeyMoved, moved.Key, moved.Key);
             }
 
+            if (released is not null)
+                return ContractComparison.FindBreak(entry, released, releasedVersion, persisted.Contains(entry.Key));
+            if (entry.IsType && gone.Find(old => old.IsType && old.Name == entry.Name) is { } other)
+                return new ContractBreak(CompatibilityRules.ShapeChanged, $"it was released as {other.Described}");
             bool needsVersion = entry.Kind is ContractKind.Command or ContractKind.Event or ContractKind.State;
             return needsVersion && entry.Since <= releasedVersion
                 ? new ContractBreak(CompatibilityRules.NeedsVersion, $"{releasedVersion}")

@@ -76,7 +76,7 @@ public sealed class MachineSuppressor : DiagnosticSuppressor
             if (suppression.Justification.Equals(Decodes))
                 return IsCall(member)
                     && model.GetSymbolInfo(node, context.CancellationToken).Symbol
-                        is IParameterSymbol { NullableAnnotation: not NullableAnnotation.Annotated };
+                        is IParameterSymbol { NullableAnnotation: NullableAnnotation.NotAnnotated };
             if (suppression.Justification.Equals(Copies))
                 return IsCall(member)
                     || (encoded ??= new EncodedTypes(context.Compilation, context.CancellationToken)).Contains(member.ContainingType);

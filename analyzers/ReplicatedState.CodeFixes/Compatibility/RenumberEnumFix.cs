@@ -39,6 +39,9 @@ public sealed class RenumberEnumFix : SyntaxFix
         // The next number would be a combination of released flags, and only the author knows whether a new member is meant as one.
         if (isFlags && present.Count > released.Count)
             yield break;
+        // The same holds for a new member with a value: it may be an alias, or its number may have a meaning elsewhere.
+        if (declaration.Members.Any(member => member.EqualsValue is not null && !released.ContainsKey(member.Identifier.ValueText)))
+            yield break;
         var numbered = new List<EnumMemberDeclarationSyntax>();
         foreach (EnumMemberDeclarationSyntax member in declaration.Members)
             numbered.Add(WithNumber(member, released.TryGetValue(member.Identifier.ValueText, out string number) ? number : $"{++next}"));

@@ -40,7 +40,7 @@ public sealed class WriteContractFix : CodeFixProvider
             string[] all = LinesOf(diagnostic, "AllLines");
             if (line.Length == 0)
                 continue;
-            string what = diagnostic.Id == "RSM3002" ? "Retire in the contract" : "Add to the contract";
+            string what = ActionFor(diagnostic);
             context.RegisterCodeFix(
                 CodeAction.Create($"{what}: {line[0]}", cancellation => WriteAsync(project, line, cancellation), equivalenceKey: what),
                 diagnostic);
@@ -57,6 +57,8 @@ public sealed class WriteContractFix : CodeFixProvider
 
         return Task.CompletedTask;
     }
+
+    private static string ActionFor(Diagnostic diagnostic) => diagnostic.Id == "RSM3002" ? "Retire in the contract" : "Add to the contract";
 
     private static string[] LinesOf(Diagnostic diagnostic, string property) =>
         diagnostic.Properties.TryGetValue(property, out string? lines) && lines is { Length: > 0 } ? lines.Split('\n') : [];
@@ -113,13 +115,19 @@ public sealed class WriteContractFix : CodeFixProvider
         public override async Task<CodeAction?> GetFixAsync(FixAllContext context)
         {
             IEnumerable<Project> projects = context.Scope == FixAllScope.Solution ? context.Solution.Projects : [context.Project];
+            string chosen = context.CodeActionEquivalenceKey ?? "";
             var lines = new List<(ProjectId Project, string[] Lines)>();
             foreach (Project project in projects)
             {
                 ImmutableArray<Diagnostic> diagnostics = context.Scope == FixAllScope.Document && context.Document is { } document
                     ? await context.GetDocumentDiagnosticsAsync(document).ConfigureAwait(false)
                     : await context.GetAllDiagnosticsAsync(project).ConfigureAwait(false);
-                lines.Add((project.Id, [.. diagnostics.SelectMany(static diagnostic => LinesOf(diagnostic, "Line")).Distinct()]));
+
+                // The editor passes both rules if they mark the same class. Adding lines must not retire what was removed by mistake.
+                lines.Add((project.Id, [.. diagnostics
+                    .Where(diagnostic => chosen.StartsWith(ActionFor(diagnostic), StringComparison.Ordinal))
+                    .SelectMany(static diagnostic => LinesOf(diagnostic, "Line"))
+                    .Distinct()]));
             }
 
             return CodeAction.Create(

@@ -32,12 +32,17 @@ public sealed class CloseStateFix : SyntaxFix
                         .WithKeyword(setter.Keyword.WithLeadingTrivia())
                         .WithLeadingTrivia(setter.GetLeadingTrivia())),
             FieldDeclarationSyntax { Declaration.Variables: { Count: 1 } variables } field
-                when !field.Modifiers.Any(SyntaxKind.VolatileKeyword) => Property(field, variables[0]),
+                when !field.Modifiers.Any(SyntaxKind.VolatileKeyword)
+                    && !IsMutableStruct(finding.Model.GetTypeInfo(field.Declaration.Type).Type) => Property(field, variables[0]),
             _ => null,
         };
         if (closed is not null)
             yield return new Rewrite("Make the setter private", finding.Root.ReplaceNode(member!, closed));
     }
+
+    /// <summary>A property returns a copy of a struct, so a method that changes the struct would silently lose its effect.</summary>
+    private static bool IsMutableStruct(ITypeSymbol? type) =>
+        type is { TypeKind: TypeKind.Struct, IsReadOnly: false, OriginalDefinition.SpecialType: SpecialType.None };
 
     private static MemberDeclarationSyntax? Property(FieldDeclarationSyntax field, VariableDeclaratorSyntax variable) =>
         SyntaxFactory.ParseMemberDeclaration(

@@ -40,13 +40,11 @@ public sealed class CompareOrdinallyFix : SyntaxFix
         };
 
         // For a sort, the diagnostic marks only the method's name.
+        string title = "Compare ordinally";
         if (node is SimpleNameSyntax && node.Parent is MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax sort })
-            yield return new Rewrite(
-                "Sort ordinally",
-                Replace(root, sort, sort.WithArgumentList(With(sort.ArgumentList, Comparer)), "System"),
-                nameof(CompareOrdinallyFix));
-        else if (replacement is not null)
-            yield return new Rewrite("Compare ordinally", Replace(root, node, replacement, "System"), nameof(CompareOrdinallyFix));
+            (title, node, replacement) = ("Sort ordinally", sort, sort.WithArgumentList(With(sort.ArgumentList, Comparer)));
+        if (replacement is not null && Replace(root, node, replacement, "System") is var rewritten && Compiles(finding, rewritten))
+            yield return new Rewrite(title, rewritten, nameof(CompareOrdinallyFix));
     }
 
     /// <summary>False if the key is a tuple, and for Min and Max with a selector, which have no overload with a comparer.</summary>
@@ -65,18 +63,17 @@ public sealed class CompareOrdinallyFix : SyntaxFix
         method.Name.Identifier.ValueText switch
         {
             "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf" => call.WithArgumentList(With(call.ArgumentList, Comparison)),
-            "Compare" when call.ArgumentList.Arguments.Count is 2 or 5 => call.WithArgumentList(With(call.ArgumentList, Comparison)),
-            "CompareTo" => SyntaxFactory.ParseExpression($"string.CompareOrdinal({method.Expression}, {call.ArgumentList.Arguments[0]})"),
+            "Compare" when call.ArgumentList.Arguments.Count is 2 or 5 => SignOf(call, $"{call.Expression}{With(call.ArgumentList, Comparison)}"),
+            "CompareTo" => SignOf(call, $"string.CompareOrdinal({method.Expression}, {call.ArgumentList.Arguments[0]})"),
             "ToUpper" or "ToLower" when call.ArgumentList.Arguments.Count == 0 =>
                 SyntaxFactory.ParseExpression($"{method.Expression}.{method.Name}Invariant()"),
             _ => null,
         };
 
-    private static ArgumentListSyntax With(ArgumentListSyntax list, string argument)
-    {
-        ArgumentSyntax added = SyntaxFactory.Argument(SyntaxFactory.ParseExpression(argument));
-        return list.WithArguments(SyntaxFactory.SeparatedList(
-            list.Arguments.Concat([added]),
-            Enumerable.Repeat(SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), list.Arguments.Count)));
-    }
+    /// <summary>A culture's comparison gives -1, 0 or 1, and code may rely on that. An ordinal one gives any number.</summary>
+    private static ExpressionSyntax SignOf(InvocationExpressionSyntax call, string ordinal) => SyntaxFactory.ParseExpression(
+        call.Parent is BinaryExpressionSyntax { Right: LiteralExpressionSyntax { Token.Value: 0 } } ? ordinal : $"Math.Sign({ordinal})");
+
+    private static ArgumentListSyntax With(ArgumentListSyntax list, string argument) =>
+        list.WithArguments(Insert(list.Arguments, list.Arguments.Count, SyntaxFactory.Argument(SyntaxFactory.ParseExpression(argument))));
 }

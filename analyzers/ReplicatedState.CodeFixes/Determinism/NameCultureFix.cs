@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Composition;
-using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.CSharp;
@@ -21,7 +20,7 @@ public sealed class NameCultureFix : SyntaxFix
     internal override IEnumerable<Rewrite> Rewrites(Finding finding)
     {
         (CompilationUnitSyntax root, SyntaxNode node) = (finding.Root, finding.Node);
-        SyntaxNode old = node.FirstAncestorOrSelf<InterpolationSyntax>()?.Parent ?? node;
+        SyntaxNode old = node is InterpolationSyntax ? node.Parent! : node;
         ExpressionSyntax? replacement = old switch
         {
             InterpolatedStringExpressionSyntax text => SyntaxFactory.ParseExpression($"string.Create({Culture}, {text})"),
@@ -31,25 +30,24 @@ public sealed class NameCultureFix : SyntaxFix
                 Call(call, method.Name.Identifier.ValueText),
             _ => null,
         };
-        if (replacement is not null)
-            yield return new Rewrite("Use the invariant culture", Replace(root, old, replacement, "System.Globalization"));
+        if (replacement is not null
+            && Replace(root, old, replacement, "System.Globalization") is var rewritten && Compiles(finding, rewritten))
+            yield return new Rewrite("Use the invariant culture", rewritten);
     }
 
     private static InvocationExpressionSyntax? Call(InvocationExpressionSyntax call, string method)
     {
-        ArgumentSyntax[] arguments = [.. call.ArgumentList.Arguments];
+        SeparatedSyntaxList<ArgumentSyntax> arguments = call.ArgumentList.Arguments;
         int place = method switch
         {
             "Format" or "AppendFormat" => 0,
-            "ToString" or "Parse" or "ToDouble" or "ToSingle" or "ToDecimal" or "ToDateTime" => arguments.Length,
-            "TryParse" when arguments.Length == 2 => 1,
+            "ToString" or "Parse" or "ToDouble" or "ToSingle" or "ToDecimal" or "ToDateTime" => arguments.Count,
+            "TryParse" when arguments.Count == 2 => 1,
             _ => -1,
         };
         if (place < 0)
             return null;
         ArgumentSyntax culture = SyntaxFactory.Argument(SyntaxFactory.ParseExpression(Culture));
-        return call.WithArgumentList(call.ArgumentList.WithArguments(SyntaxFactory.SeparatedList(
-            arguments.Take(place).Concat([culture]).Concat(arguments.Skip(place)),
-            Enumerable.Repeat(SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), arguments.Length))));
+        return call.WithArgumentList(call.ArgumentList.WithArguments(Insert(arguments, place, culture)));
     }
 }

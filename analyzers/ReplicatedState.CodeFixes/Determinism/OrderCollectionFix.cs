@@ -47,12 +47,15 @@ public sealed class OrderCollectionFix : SyntaxFix
         }
     }
 
-    /// <summary>A tuple would compare its strings by a culture, for which different keys can be equal.</summary>
+    /// <summary>
+    /// A sorted collection merges keys that compare as equal. A tuple compares its strings by a culture, and an application's type may
+    /// compare only a part of itself.
+    /// </summary>
     private static bool HasOrder(ITypeSymbol key) => key is INamedTypeSymbol { IsTupleType: true } tuple
         ? tuple.TupleElements.All(static element => element.Type.SpecialType != SpecialType.System_String && HasOrder(element.Type))
         : key.TypeKind == TypeKind.Enum
-        || key.AllInterfaces.Any(static contract =>
-            contract is { Name: "IComparable", ContainingNamespace: { Name: "System", ContainingNamespace.IsGlobalNamespace: true } });
+        || (key.ContainingNamespace?.ToDisplayString() is "System" or "System.Numerics" or "System.Text"
+            && key.AllInterfaces.Any(static contract => contract.Name == "IComparable"));
 
     /// <summary>
     /// The file with another collection; null if the member's initializer can't be converted. Strings are sorted ordinally.

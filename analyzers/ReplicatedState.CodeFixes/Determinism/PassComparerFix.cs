@@ -45,15 +45,19 @@ public sealed class PassComparerFix : SyntaxFix
             CollectionExpressionSyntax { Elements: { Count: 1 } elements }
                 when Mutable.Contains(type.Name) && elements[0] is SpreadElementSyntax spread =>
                 SyntaxFactory.ParseExpression($"new({spread.Expression}, {comparer})"),
-            IdentifierNameSyntax name when Mutable.Contains(type.Name) => SyntaxFactory.ParseExpression($"new({name}, {comparer})"),
+            IdentifierNameSyntax name when Mutable.Contains(type.Name) && IsLastUse(name, finding.Model) =>
+                SyntaxFactory.ParseExpression($"new({name}, {comparer})"),
             _ => null,
         };
-        if (passed is not null)
-            yield return new Rewrite(
-                $"Pass the comparer of '{member.Name}'",
-                finding.Root.ReplaceNode(made, passed.WithTriviaFrom(made)),
-                nameof(PassComparerFix));
+        if (passed is not null && Replace(finding.Root, made, passed) is var root && Compiles(finding, root))
+            yield return new Rewrite($"Pass the comparer of '{member.Name}'", root, nameof(PassComparerFix));
     }
+
+    /// <summary>The fix assigns a copy, which later changes through the variable wouldn't reach.</summary>
+    private static bool IsLastUse(IdentifierNameSyntax variable, SemanticModel model) =>
+        model.GetSymbolInfo(variable).Symbol is ILocalSymbol or IParameterSymbol
+        && !variable.FirstAncestorOrSelf<MemberDeclarationSyntax>()!.DescendantNodes().OfType<IdentifierNameSyntax>()
+            .Any(other => other.SpanStart > variable.SpanStart && other.Identifier.ValueText == variable.Identifier.ValueText);
 
     /// <summary>Whether the member has a collection from the start, so that its comparer can be read.</summary>
     private static bool IsMadeThere(CompilationUnitSyntax root, ISymbol member) =>

@@ -24,7 +24,6 @@ public sealed class UseContextFix : SyntaxFix
         ["DateTime.Now"] = "Now.UtcDateTime",
         ["DateTime.Today"] = "Now.UtcDateTime.Date",
         ["Guid.NewGuid()"] = "NewGuid()",
-        ["Guid.CreateVersion7()"] = "NewGuid()",
         ["Random.Shared"] = "Random",
         ["new Random()"] = "Random",
     };
@@ -51,10 +50,9 @@ public sealed class UseContextFix : SyntaxFix
             node, SyntaxFactory.ParseExpression($"{name}.{replacement}").WithTriviaFrom(node));
         if (context is null)
             changed = changed.WithParameterList(WithContext(changed.ParameterList));
-        yield return new Rewrite(
-            $"Use {name}.{replacement}",
-            Import(root.ReplaceNode(method, changed), context is null ? "ReplicatedState" : null),
-            nameof(UseContextFix));
+        root = Import(root.ReplaceNode(method, changed), context is null ? "ReplicatedState" : null);
+        if (Compiles(finding, root))
+            yield return new Rewrite($"Use {name}.{replacement}", root, nameof(UseContextFix));
     }
 
     private static bool IsCommand(MethodDeclarationSyntax method) =>
@@ -72,13 +70,6 @@ public sealed class UseContextFix : SyntaxFix
             && list.Parameters[place] is { Default: null } parameter
             && !parameter.Modifiers.Any(SyntaxKind.ParamsKeyword))
             place++;
-        IEnumerable<ParameterSyntax> parameters = list.Parameters
-            .Take(place)
-            .Concat([context])
-            .Concat(list.Parameters.Skip(place))
-            .Select(static parameter => parameter.WithoutTrivia());
-        return list.WithParameters(SyntaxFactory.SeparatedList(
-            parameters,
-            Enumerable.Repeat(SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space), list.Parameters.Count)));
+        return list.WithParameters(Insert(list.Parameters, place, context));
     }
 }

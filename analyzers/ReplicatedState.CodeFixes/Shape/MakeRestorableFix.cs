@@ -31,14 +31,32 @@ public sealed class MakeRestorableFix : SyntaxFix
         {
             SyntaxToken modifier = SyntaxFactory.Token(SyntaxKind.PrivateKeyword).WithTrailingTrivia(SyntaxFactory.Space);
             bool isPrivate = finding.Model.GetDeclaredSymbol(property)?.DeclaredAccessibility == Accessibility.Private;
-            AccessorDeclarationSyntax setter = SyntaxFactory.AccessorDeclaration(SyntaxKind.SetAccessorDeclaration)
-                .WithModifiers(isPrivate ? default : SyntaxFactory.TokenList(modifier))
-                .WithSemicolonToken(SyntaxFactory.Token(SyntaxKind.SemicolonToken))
-                .WithTrailingTrivia(SyntaxFactory.Space);
-            AccessorDeclarationSyntax? old =
-                accessors.Accessors.FirstOrDefault(static accessor => accessor.Keyword.IsKind(SyntaxKind.InitKeyword));
-            AccessorListSyntax changed = old is null ? accessors.AddAccessors(setter) : accessors.ReplaceNode(old, setter);
-            yield return new Rewrite("Add a private setter", finding.Root.ReplaceNode(property, property.WithAccessorList(changed)));
+            SyntaxTokenList modifiers = isPrivate ? default : SyntaxFactory.TokenList(modifier);
+            AccessorListSyntax changed;
+            if (accessors.Accessors.FirstOrDefault(static accessor => accessor.Keyword.IsKind(SyntaxKind.InitKeyword)) is { } old)
+            {
+                SyntaxToken set = SyntaxFactory.Token(SyntaxKind.SetKeyword).WithTrailingTrivia(old.Keyword.TrailingTrivia);
+                changed = accessors.ReplaceNode(old, SyntaxFactory
+                    .AccessorDeclaration(
+                        SyntaxKind.SetAccessorDeclaration, old.AttributeLists, modifiers, set,
+                        old.Body, old.ExpressionBody, old.SemicolonToken)
+                    .WithLeadingTrivia(old.GetLeadingTrivia()));
+            }
+            else if (accessors.Accessors.All(static accessor => accessor is { Body: null, ExpressionBody: null }))
+            {
+                changed = accessors.AddAccessors(SyntaxFactory.AccessorDeclaration(SyntaxKind.SetAccessorDeclaration)
+                    .WithModifiers(modifiers)
+                    .WithSemicolonToken(SyntaxFactory.Token(SyntaxKind.SemicolonToken))
+                    .WithTrailingTrivia(SyntaxFactory.Space));
+            }
+            else
+            {
+                yield break; // an automatic setter would restore a hidden field, which this getter doesn't read
+            }
+
+            CompilationUnitSyntax root = finding.Root.ReplaceNode(accessors, changed);
+            if (Compiles(finding, root))
+                yield return new Rewrite("Add a private setter", root);
         }
     }
 }

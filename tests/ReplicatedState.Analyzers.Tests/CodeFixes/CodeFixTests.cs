@@ -23,6 +23,9 @@ public sealed class CodeFixTests
         "[Command] public Guid Do(CommandContext c) => Guid.NewGuid();", "[Command] public Guid Do(CommandContext c) => c.NewGuid();")]
     [InlineData(
         "[Command] public int Do() => new Random().Next();", "[Command] public int Do(CommandContext context) => context.Random.Next();")]
+    [InlineData(
+        "[Command] public Guid Do(int a, // why\n int b /* how */ = 1) => Guid.NewGuid();",
+        "[Command] public Guid Do(int a, CommandContext context, // why\n int b /* how */ = 1) => context.NewGuid();")]
     public Task Time_and_chance_come_from_the_context(string before, string after) => FixesAsync(new UseContextFix(), before, after);
 
     [Theory]
@@ -37,7 +40,13 @@ public sealed class CodeFixTests
         "[Command] public bool Do(string a) => a.StartsWith(\"x\", StringComparison.Ordinal);")]
     [InlineData(
         "[Command] public int Do(string a, string b) => a.CompareTo(b);",
-        "[Command] public int Do(string a, string b) => string.CompareOrdinal(a, b);")]
+        "[Command] public int Do(string a, string b) => Math.Sign(string.CompareOrdinal(a, b));")]
+    [InlineData(
+        "[Command] public bool Do(string a, string b) => a.CompareTo(b) < 0;",
+        "[Command] public bool Do(string a, string b) => string.CompareOrdinal(a, b) < 0;")]
+    [InlineData(
+        "[Command] public bool Do(string a) => string.Compare(a, a) == -1;",
+        "[Command] public bool Do(string a) => Math.Sign(string.Compare(a, a, StringComparison.Ordinal)) == -1;")]
     [InlineData("[Command] public string Do(string a) => a.ToUpper();", "[Command] public string Do(string a) => a.ToUpperInvariant();")]
     [InlineData(
         "[Command] public void Do(List<string> a) => a.Sort();",
@@ -66,6 +75,9 @@ public sealed class CodeFixTests
     [InlineData(
         "[Command] public string Do(decimal a) => string.Format(\"{0}\", a);",
         "[Command] public string Do(decimal a) => string.Format(CultureInfo.InvariantCulture, \"{0}\", a);")]
+    [InlineData(
+        "[Command] public string Do(decimal a) => $\"{a.ToString(\"F2\")} each\";",
+        "[Command] public string Do(decimal a) => $\"{a.ToString(\"F2\", CultureInfo.InvariantCulture)} each\";")]
     public async Task Formatting_gets_a_culture(string before, string after)
     {
         string fixedSource = await Fixing.ApplyAsync(new DeterminismAnalyzer(), new NameCultureFix(), Usings + Machine(before));
@@ -74,10 +86,14 @@ public sealed class CodeFixTests
         Assert.Empty(await Diagnosis.AnalyzeAsync(Machine(after), new DeterminismAnalyzer()));
     }
 
-    [Fact]
-    public async Task No_fix_is_offered_in_a_helper_without_a_context()
+    [Theory]
+    [InlineData("[Command] public void Do() => Stamp(); private DateTime Stamp() => DateTime.Now;")]
+    [InlineData("[Command] public DateTime Do(int context) => DateTime.Now;")]
+    [InlineData("[Command] public DateTime Do(List<int> a) => a.Max(static x => DateTime.Now);")]
+    [InlineData("[Command] public Guid Do() => Guid.CreateVersion7();")]
+    public async Task No_fix_is_offered_where_the_context_is_out_of_reach_or_has_no_equivalent(string members)
     {
-        string source = Usings + Machine("[Command] public void Do() => Stamp(); private DateTime Stamp() => DateTime.Now;");
+        string source = Usings + Machine(members);
 
         Assert.Equal(source, await Fixing.ApplyAsync(new DeterminismAnalyzer(), new UseContextFix(), source));
     }
@@ -123,6 +139,9 @@ public sealed class CodeFixTests
     [InlineData("[Command] public void Do(List<string> a) => a.OrderBy(x => (x.Length, x));")]
     [InlineData("[State] private readonly SortedSet<(int, string)> _a = []; [Command] public void Do() { }")]
     [InlineData("[Command] public string? Do(decimal? a) => a.ToString();")]
+    [InlineData("[Command] public int? Do(string[]? a) => a?[0].CompareTo(\"b\");")]
+    [InlineData("[State] private System.Collections.Immutable.ImmutableSortedSet<string> _a = []; [Command] public void Do() { }")]
+    [InlineData("[Command] public int Do(string a) => string.Compare(strB: a, strA: \"b\");")]
     public async Task No_fix_is_offered_that_would_not_compile(string members)
     {
         string source = Usings + Machine(members);

@@ -41,6 +41,14 @@ public sealed class ContractFixTests
             Source().Replace(released, after, StringComparison.Ordinal));
 
     [Fact]
+    public Task Commands_whose_numbers_were_swapped_get_them_back_and_keep_their_names() => FixesAsync(
+        new RestoreIdentityFix(),
+        Source()
+            .Replace("9)] public void Sell", "10)] public void Sell", StringComparison.Ordinal)
+            .Replace("10)] public void Paint", "9)] public void Paint", StringComparison.Ordinal),
+        Source());
+
+    [Fact]
     public async Task An_explicit_number_is_removed_where_the_released_one_is_the_hash_of_the_name()
     {
         string hashed = $"shop: command 0x{Hash("Count")} Count() -> void\nshop: machine 1\n";
@@ -58,6 +66,7 @@ public sealed class ContractFixTests
     [InlineData("enum Color { Green, Red, Blue }", "enum Color { Green = 1, Red = 0, Blue = 2 }")]
     [InlineData("enum Color { Red, White, Green, Blue = 5, Black }", "enum Color { Red = 0, White = 3, Green = 1, Blue = 2, Black = 4 }")]
     [InlineData("enum Color { Red, Blue }", "enum Color { Red, Blue }")]
+    [InlineData("enum Color { Green, Red, Blue, Default = Green }", "enum Color { Green, Red, Blue, Default = Green }")]
     public Task A_released_enum_gets_its_values_back(string before, string after) =>
         FixesAsync(new RenumberEnumFix(), Source(before), Source(after));
 

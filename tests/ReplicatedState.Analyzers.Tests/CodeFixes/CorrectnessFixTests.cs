@@ -44,6 +44,10 @@ public sealed class CorrectnessFixTests
         "[Command] public void Do() { } [State] public List<int>? A;",
         "[Command] public void Do() { } [State] public List<int>? A { get; private set; }")]
     [InlineData("", "[Command] public void Do() { } [State] public int A, B;", "[Command] public void Do() { } [State] public int A, B;")]
+    [InlineData(
+        "",
+        "[Command] public void Do() => A.Add(); [State] public Sum A; public struct Sum { public int N; public void Add() => N++; }",
+        "[Command] public void Do() => A.Add(); [State] public Sum A; public struct Sum { public int N; public void Add() => N++; }")]
     public Task The_setter_of_state_becomes_private(string title, string before, string after) =>
         FixesAsync(new OpenStateAnalyzer(), new CloseStateFix(), title, before, after);
 

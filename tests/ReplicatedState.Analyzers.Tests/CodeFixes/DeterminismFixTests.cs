@@ -47,6 +47,12 @@ public sealed class DeterminismFixTests
         "",
         "[State] private readonly HashSet<(int, string)> _set = []; [Command] public int Do() => _set.First().Item1;",
         "[State] private readonly HashSet<(int, string)> _set = []; [Command] public int Do() => _set.First().Item1;")]
+    [InlineData(
+        "",
+        "public sealed record Key(int A, int B) : IComparable<Key> { public int CompareTo(Key? other) => A - other!.A; } "
+        + "[State] private readonly HashSet<Key> _set = []; [Command] public Key Do() => _set.First();",
+        "public sealed record Key(int A, int B) : IComparable<Key> { public int CompareTo(Key? other) => A - other!.A; } "
+        + "[State] private readonly HashSet<Key> _set = []; [Command] public Key Do() => _set.First();")]
     public Task A_collection_is_ordered(string title, string before, string after) =>
         FixesAsync(new DeterminismAnalyzer(), new OrderCollectionFix(), title, before, after);
 

@@ -53,6 +53,13 @@ internal static class Fixing
         using var workspace = new AdhocWorkspace();
         Document document = Open(workspace, source, withClients);
         CodeAction chosen = (await ChooseAsync(analyzer, fix, document, title, files))!;
+        return await ChangeAsync(await ForAllAsync(analyzer, fix, document, chosen, files), document.Id);
+    }
+
+    /// <summary>The action that fixes all findings of the file like the chosen one.</summary>
+    public static async Task<CodeAction> ForAllAsync(
+        DiagnosticAnalyzer analyzer, CodeFixProvider fix, Document document, CodeAction chosen, AdditionalText[] files)
+    {
         var context = new FixAllContext(
             document,
             fix,
@@ -61,7 +68,7 @@ internal static class Fixing
             fix.FixableDiagnosticIds,
             new Findings(analyzer, fix, files),
             CancellationToken.None);
-        return await ChangeAsync((await fix.GetFixAllProvider()!.GetFixAsync(context))!, document.Id);
+        return (await fix.GetFixAllProvider()!.GetFixAsync(context))!;
     }
 
     private static Document Open(AdhocWorkspace workspace, string source, bool withClients)

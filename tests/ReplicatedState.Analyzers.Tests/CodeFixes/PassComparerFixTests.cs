@@ -28,6 +28,14 @@ public sealed class PassComparerFixTests
             static diagnostic => diagnostic.Severity == Microsoft.CodeAnalysis.DiagnosticSeverity.Error);
     }
 
+    [Fact]
+    public async Task A_variable_that_is_changed_afterwards_is_not_copied()
+    {
+        string source = Source("").Replace("=> ;", "{ _stock = stock; stock[1] = 2; }", StringComparison.Ordinal);
+
+        Assert.Equal(source, await Fixing.ApplyAsync(new DeterminismAnalyzer(), new PassComparerFix(), source));
+    }
+
     private static string Source(string assignment) => $$"""
         using System;
         using System.Collections.Generic;

@@ -93,6 +93,14 @@ public sealed class ShapeFixTests
         "[Command] public void Do() { } [State] public int A { get; private set; }")]
     [InlineData(
         "", "[Command] public void Do() { } [State] int A { get; }", "[Command] public void Do() { } [State] int A { get; set; }")]
+    [InlineData(
+        "",
+        "[Command] public void Do() { } [Transient] int _a; [State] public int A { get => _a; init => _a = value; }",
+        "[Command] public void Do() { } [Transient] int _a; [State] public int A { get => _a; private set => _a = value; }")]
+    [InlineData(
+        "",
+        "[Command] public void Do() { } [Transient] int _a; [State] public int A { get { return _a; } }",
+        "[Command] public void Do() { } [Transient] int _a; [State] public int A { get { return _a; } }")]
     public Task State_becomes_restorable(string title, string before, string after) =>
         FixesAsync(new MachineShapeAnalyzer(), new MakeRestorableFix(), title, before, after);
 

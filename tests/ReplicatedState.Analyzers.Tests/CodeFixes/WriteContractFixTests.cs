@@ -61,8 +61,20 @@ public sealed class WriteContractFixTests
         Assert.Equal("*RETIRED* shop: command 5 Old\n", after);
     }
 
+    [Theory]
+    [InlineData("RSM3001", "Add", "shop: machine 2\n")]
+    [InlineData("RSM3002", "Retire", "*RETIRED* shop: command 5 Old\n")]
+    public async Task Fixing_all_either_adds_or_retires(string id, string title, string expected)
+    {
+        const string Shipped = "shop: machine 1\nshop: command 5 Old() -> void\nshop: command 9 Sell() -> void\nshop: state 7 _sold: int\n";
+        string source = Source.Replace("(\"shop\")", "(\"shop\", Version = 2)", StringComparison.Ordinal);
+
+        Assert.Equal(expected, await ApplyAsync(id, title, ("ReplicatedState.Shipped.txt", Shipped), source, toAll: true));
+    }
+
     /// <summary>The text of the unshipped contract file after the fix whose title starts with the given text.</summary>
-    private static async Task<string> ApplyAsync(string id, string title, (string Name, string Text) file)
+    private static async Task<string> ApplyAsync(
+        string id, string title, (string Name, string Text) file, string source = Source, bool toAll = false)
     {
         using var workspace = new AdhocWorkspace();
         ProjectInfo info = ProjectInfo.Create(
@@ -70,7 +82,7 @@ public sealed class WriteContractFixTests
             parseOptions: Diagnosis.ParseOptions,
             compilationOptions: Diagnosis.CompilationOptions,
             metadataReferences: Diagnosis.References);
-        Document document = workspace.AddProject(info).AddDocument("File.cs", SourceText.From(Source)).Project
+        Document document = workspace.AddProject(info).AddDocument("File.cs", SourceText.From(source)).Project
             .AddAdditionalDocument(file.Name, SourceText.From(file.Text), filePath: "/project/" + file.Name).Project.Documents.Single();
         Compilation compilation = (await document.Project.GetCompilationAsync())!;
         ImmutableArray<Diagnostic> findings = await compilation
@@ -81,6 +93,9 @@ public sealed class WriteContractFixTests
             await new WriteContractFix().RegisterCodeFixesAsync(
                 new CodeFixContext(document, finding, (action, _) => actions.Add(action), CancellationToken.None));
         CodeAction chosen = actions.First(action => action.Title.StartsWith(title, StringComparison.Ordinal));
+        if (toAll)
+            chosen = await Fixing.ForAllAsync(
+                new CompatibilityAnalyzer(), new WriteContractFix(), document, chosen, [new InMemoryText(file.Name, file.Text)]);
         ApplyChangesOperation changes = (await chosen.GetOperationsAsync(CancellationToken.None)).OfType<ApplyChangesOperation>().Single();
         TextDocument written = changes.ChangedSolution.Projects.Single().AdditionalDocuments
             .Single(static document => document.Name == "ReplicatedState.Unshipped.txt");

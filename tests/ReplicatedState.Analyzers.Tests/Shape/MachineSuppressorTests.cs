@@ -23,6 +23,7 @@ public sealed class MachineSuppressorTests
     [InlineData("CA1002", "public List<int> All() => [];", "All")]
     [InlineData("CA1062", "public void Take(string name) => _total = name.Length;", "name")]
     [InlineData("CA1062", "[Command] public void Take(string? name) => _total = name!.Length;", "name")]
+    [InlineData("CA1062", "\n#nullable disable\n[Command] public void Take(string name) => _total = name.Length;", "name")]
     [InlineData("CA5394", "public void Roll(Random random) => _total = random.Next(6);", "random.Next(6)")]
     public async Task Valid_diagnostics_are_not_suppressed_in_a_machine(string id, string member, string place) =>
         Assert.Contains(($"{id}: {place}", false), await AdviseAsync(Machine(member), id));
