@@ -10,8 +10,10 @@ namespace ReplicatedState.Transport.Tcp;
 /// <summary>An accepted socket as a connection of Kestrel. Its own thread reads it, until it turns out to be no lane of a peer.</summary>
 internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe, IConnectionSocketFeature
 {
-    // HTTP/2 completes the input, and still writes afterwards.
-    private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget, leaveOpen: true);
+    // HTTP/2 completes the input, and still writes afterwards. An idle connection waits with a read of no bytes, so it holds no buffer.
+    private static readonly StreamPipeReaderOptions Reading =
+        new(bufferSize: ClientProtocol.BatchSizeTarget, leaveOpen: true, useZeroByteReads: true);
+
     private static readonly StreamPipeWriterOptions Writing = new(leaveOpen: true);
     private readonly Socket _socket;
 
@@ -77,10 +79,11 @@ internal sealed class TcpPortConnection : DefaultConnectionContext, IDuplexPipe,
 
     private sealed class SocketStream(TcpPortConnection connection) : NetworkStream(connection._socket)
     {
+        /// <summary>The few connections with a thread wait with their buffer, which saves a system call for each message.</summary>
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
-            connection._thread is { IsEnded: false } thread
-                ? ReadOnAsync(thread, buffer, cancellationToken)
-                : base.ReadAsync(buffer, cancellationToken);
+            connection._thread is not { IsEnded: false } thread ? base.ReadAsync(buffer, cancellationToken)
+            : buffer.IsEmpty ? default
+            : ReadOnAsync(thread, buffer, cancellationToken);
 
         /// <summary>Kestrel expects that only reads report the end of a connection, and logs a failed write as its own error.</summary>
         public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)

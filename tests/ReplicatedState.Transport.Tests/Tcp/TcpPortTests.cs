@@ -90,6 +90,28 @@ public sealed class TcpPortTests
     }
 
     [Fact]
+    public async Task An_idle_connection_on_the_pool_holds_no_buffer()
+    {
+        // More connections than other tests have left buffers in the shared pool.
+        const int Count = 300;
+        await using IConnectionListener port = await ListenAsync();
+        var open = new List<Pair>();
+        long bytes = 0;
+        while (open.Count < Count)
+        {
+            open.Add(await Pair.ConnectAsync(port));
+            open[^1].Accepted.Features.Get<TcpPortConnection>()!.ReadOnPool();
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            _ = open[^1].Accepted.Transport.Input.ReadAsync().AsTask();
+            bytes += GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+
+        foreach (Pair pair in open)
+            await pair.DisposeAsync();
+        Assert.InRange(bytes / Count, 0, 4096);
+    }
+
+    [Fact]
     public async Task A_cancelled_read_ends_and_the_next_one_gets_the_bytes()
     {
         await using IConnectionListener port = await ListenAsync();
