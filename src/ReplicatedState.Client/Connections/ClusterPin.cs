@@ -74,6 +74,11 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                 _missed[stream.Address!] = (options.TimeProvider.GetTimestamp(), named);
                 if (named.IsNone)
                     return "the node hasn't joined a cluster yet";
+
+                // Members from before a recovery may come back while the recovered node restarts. Writes to them would be lost.
+                if (named.Guid == _identity.Guid && named.Epoch < _identity.Epoch)
+                    return $"the node belongs to the cluster {named} (GUID/epoch), which a forced recovery has replaced by {_identity}; "
+                        + "if that was undone, restart this client";
                 if (!MayMoveTo(named))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
                 Moving?.Invoke();

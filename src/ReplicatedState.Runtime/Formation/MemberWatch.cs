@@ -120,14 +120,17 @@ internal sealed class MemberWatch(
                 + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'. "
                 + "The data directory of this node holds a cluster of its own.";
         string? refusal = null;
+        bool hasPeer = false;
         foreach (Peer peer in peers.All)
         {
-            if (peer.IsConnected)
-                return null;
+            // Nodes that have missed a recovery accept each other, but their history is superseded.
+            if (peer is { IsOfLaterEpoch: true, Refusal: { } superseded })
+                return superseded;
+            hasPeer |= peer.IsConnected;
             refusal ??= peer.Refusal;
         }
 
-        return refusal;
+        return hasPeer ? null : refusal;
     }
 
     private bool ShouldBeWith(Greeting foreign) =>

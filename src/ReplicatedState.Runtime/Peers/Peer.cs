@@ -71,6 +71,13 @@ internal sealed class Peer : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>Whether its last answer came from this cluster after a recovery that this node has missed. Any thread.</summary>
+    public bool IsOfLaterEpoch
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Whether the node has been dialled for this long without an answer.</summary>
     public bool IsSilent(long nowMs, long forMs = SilenceMs) => !IsConnected && nowMs - Volatile.Read(ref _downSinceMs) >= forMs;
 

@@ -244,7 +244,8 @@ public sealed class ForcedRecovery : IDisposable
             new LogPosition(last, lastTerm),
             ConfigurationAt(group, stored, last))
         {
-            Damage = stored.Snapshot.Index > 0 ? DamageOf(group.Id, stored) : null,
+            // A complete log is replayed instead.
+            Damage = stored.Snapshot.Index > 0 && stored.Base.Index > 0 ? DamageOf(group.Id, stored) : null,
         };
     }
 
@@ -257,7 +258,7 @@ public sealed class ForcedRecovery : IDisposable
         }
         catch (InvalidSnapshotException damaged)
         {
-            return stored.Base.Index > 0 ? damaged.Message : null; // a complete log is replayed instead
+            return damaged.Message;
         }
     }
 

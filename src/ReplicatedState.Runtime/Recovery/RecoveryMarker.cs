@@ -31,7 +31,7 @@ internal sealed class RecoveryMarkerFile(DataDirectory directory)
         {
             throw new StorageFailedException(
                 $"A recovery by force was begun in the data directory {directory.Path} and not finished ({file.Path}). "
-                + $"Finish it: rsctl recover force-new-cluster --data {directory.Path}");
+                + $"Finish it: rsctl recover force-new-cluster --data {directory.Path} --yes");
         }
     }
 

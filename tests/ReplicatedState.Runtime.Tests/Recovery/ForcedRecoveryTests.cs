@@ -5,6 +5,7 @@ using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Runtime.Tests.Recovery;
 
@@ -83,6 +84,35 @@ public sealed class ForcedRecoveryTests
         Assert.True(survivor.Leads());
         Assert.Single(survivor.Running!.Status.Members);
         Assert.All(cluster.Nodes.Where(node => node != survivor), node => Assert.Equal(0u, node.Running!.Status.Identity!.Epoch));
+
+        // A load balancer follows readiness, and the two former members are a majority of their own.
+        Assert.Null(survivor.Running.Status.WaitReason);
+        Assert.All(cluster.Nodes.Skip(1), static node => Assert.Contains("recovered by force", node.Running!.Status.WaitReason));
+    }
+
+    [Fact]
+    public void A_second_recovered_survivor_names_the_mistake_and_serves_when_the_first_stops()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        Run(cluster, Tally.Add("a", 1));
+        cluster.AssertReplicasBecomeEqual();
+        TestNode kept = LeaveOne(cluster, cluster.Nodes[0]), other = cluster.Nodes[1];
+        Recover(kept);
+        Recover(other);
+        other.Start();
+        cluster.RunFor(5_000);
+        kept.Start();
+        cluster.RunFor(5_000);
+        Assert.Contains("removed each other", kept.Running!.Status.WaitReason);
+        Assert.Equal(0, kept.Log.Count("Stop it; or empty its data directory"));
+
+        other.Kill();
+        kept.Transport.Diallers.ForEach(static dialler => dialler.OnNotOpened(Lane.Control, "nothing answers"));
+
+        cluster.RunUntil(() => kept.Running!.Status.WaitReason is null);
+        TestCall total = kept.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => total.IsComplete);
+        Assert.Equal((ReplyStatus.Ok, 1), (total.Status, total.Number));
     }
 
     [Fact]
@@ -136,11 +166,13 @@ public sealed class ForcedRecoveryTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void The_plan_names_a_group_whose_snapshot_is_damaged_or_missing(bool isMissing)
+    [InlineData(false, 0)]
+    [InlineData(true, 0)]
+    [InlineData(false, 1000)]
+    [InlineData(true, 1000)]
+    public void The_plan_names_a_damaged_or_missing_snapshot_unless_the_log_is_complete(bool isMissing, int trailing)
     {
-        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = trailing });
         Run(cluster, Tally.Add("a", 1));
         cluster.Snapshot(cluster.Leader);
         cluster.RunFor(100);
@@ -154,7 +186,7 @@ public sealed class ForcedRecoveryTests
         else
             survivor.Disk.FlipBit(file, 100, 3);
 
-        Assert.Equal([TestCluster.Machine], Damaged());
+        Assert.Equal(trailing == 0 ? [TestCluster.Machine] : [], Damaged());
 
         string[] Damaged()
         {

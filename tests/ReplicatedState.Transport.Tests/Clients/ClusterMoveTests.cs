@@ -130,6 +130,26 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_does_not_return_to_the_epoch_before_a_recovery_while_the_recovered_node_is_down()
+    {
+        var time = new SkippingTime();
+        ScriptedNode former = Node(Own);
+        NodeHost recovered = await StartAsync(Node(Own, epoch: 1)), returning = await StartAsync(Node(null));
+        await using var client = new ReplicatedStateClient(
+            new() { Endpoints = { recovered.Address, returning.Address }, TimeProvider = time, Resilience = { MaxRetries = 6 } });
+        await QueryAsync(client);
+        await StopAsync(returning);
+        await StartAsync(former, returning.Port);
+        await StopAsync(recovered);
+
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+        time.Skipped = 3600 * TimeProvider.System.TimestampFrequency;
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+
+        Assert.Empty(former.Requests);
+    }
+
+    [Fact]
     public async Task A_watch_ends_when_its_client_moves()
     {
         byte[] emptyPage = [0x92, 5, 0];
