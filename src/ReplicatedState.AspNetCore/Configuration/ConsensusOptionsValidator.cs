@@ -62,8 +62,8 @@ internal static class ConsensusOptionsValidator
             report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' is no address that other nodes can reach");
         if (options.AdvertiseAddr.Count(':') == 1 || options.AdvertiseAddr.Contains("]:", StringComparison.Ordinal))
             report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' must be a host alone; the port is advertise_port");
-        if (options.AdvertiseHttp.Length > 0 && !IsHostAndPort(options.AdvertiseHttp))
-            report.Refuse($"advertise_http: '{options.AdvertiseHttp}' is no host:port");
+        if (options.AdvertiseHttp.Length > 0 && !IsHostAndPort(NodeAddresses.AdvertisedHttpOf(options).HostAndPort))
+            report.Refuse($"advertise_http: '{options.AdvertiseHttp}' is no host:port, with or without http:// or https://");
     }
 
     private static void ValidatePeers(ConsensusOptions options, ConfigurationReport report)

@@ -28,12 +28,18 @@ internal sealed record NodeAddresses(IPEndPoint Peer, IPEndPoint? Http, string A
         IPEndPoint? http = options.HttpPort == 0
             ? null
             : new IPEndPoint(ParseListenAddress(options.HttpAddr, IPAddress.Loopback), options.HttpPort);
-        string scheme = options.Security.UsesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
-        string advertisedHttp = options.AdvertiseHttp.Length > 0 ? $"{scheme}://{options.AdvertiseHttp}"
+        (string scheme, string given) = AdvertisedHttpOf(options);
+        string advertisedHttp = given.Length > 0 ? $"{scheme}://{given}"
             : http is null ? ""
             : $"{scheme}://{HostAndPort(HttpHost(http, host), http.Port)}";
         return new NodeAddresses(peer, http, HostAndPort(host, port), advertisedHttp);
     }
+
+    /// <summary>Splits <c>advertise_http</c>. A proxy, or the application's own endpoint, may have another scheme than the node.</summary>
+    public static (string Scheme, string HostAndPort) AdvertisedHttpOf(ConsensusOptions options) =>
+        options.AdvertiseHttp.Split("://") is [var named, var rest] && named.ToLowerInvariant() is ("http" or "https") and var scheme
+            ? (scheme, rest.TrimEnd('/'))
+            : (options.Security.UsesTls ? Uri.UriSchemeHttps : Uri.UriSchemeHttp, options.AdvertiseHttp);
 
     /// <summary>The port for peers and gRPC clients.</summary>
     public static int PeerPortOf(ConsensusOptions options) => FirstOf(options.BindPort, OwnEntry(options)?.Port ?? 0, DefaultPeerPort);

@@ -28,7 +28,7 @@ internal static class SecurityRules
             report.Warn(
                 "nodes and clients communicate without TLS: anyone on the network between them can read and forge their messages, "
                 + "so set security.enable_mtls, or keep that network private");
-        else if (!isLocal && !security.EnableMtls && security.ClusterToken.Length == 0)
+        if (!isLocal && (security.UsesTls || options.AdminApi.EnableAuth) && !security.EnableMtls && security.ClusterToken.Length == 0)
             report.Warn(
                 "any program that reaches this node can pass for a member of the cluster: "
                 + "set security.enable_mtls or security.cluster_token");

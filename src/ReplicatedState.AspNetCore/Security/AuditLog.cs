@@ -27,7 +27,7 @@ internal sealed partial class AuditLog(ILoggerFactory loggers)
 
     /// <summary>Other parameters aren't recorded: a caller may have put its key there by mistake.</summary>
     private static bool IsParameter(KeyValuePair<string, StringValues> pair) =>
-        pair.Key.ToLowerInvariant() is "force" or "wait" or "group" or "allow_stale" or "arguments" or "log";
+        pair.Key.ToLowerInvariant() is "force" or "wait" or "group" or "machine" or "allow_stale" or "arguments" or "log";
 
     [LoggerMessage(122, LogLevel.Information, "{Caller} at {Address}: {Method} {Path} succeeded with status {Status}.")]
     private static partial void LogChanged(ILogger logger, string caller, string address, string method, string path, int status);

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Health;
+using ReplicatedState.Client;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport;
 using ReplicatedState.Transport.Clients;
@@ -60,6 +61,14 @@ internal sealed partial class PeerPortGuard(
 
     private GrpcStatus? CheckPeer(HttpContext context, ConnectionIdentity? connection)
     {
+        // Peers have no roles, and a new node's name isn't known yet. So only the usage tells a client's certificate from a node's.
+        if (security.RequiresCertificate && connection is not null
+            && context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate
+            && CertificateCheck.IsForClientsOnly(certificate))
+            return new GrpcStatus(
+                StatusCode.Unauthenticated,
+                $"Node '{security.NodeName}' refuses the caller as a peer: the certificate '{certificate.Subject}' "
+                + "lacks the usage serverAuth.");
         PeerProof? proof = security.CheckPeer(connection, context.Request.Headers[NodeToken.Header], out string? refusal);
         if (refusal is not null)
             return new GrpcStatus(StatusCode.Unauthenticated, refusal);

@@ -8,6 +8,7 @@ namespace ReplicatedState.Client;
 /// <summary>Checks the certificate at the other end of a connection, and explains refusals.</summary>
 internal static class CertificateCheck
 {
+    private const string AnyUsage = "2.5.29.37.0";
     private static readonly Oid ServerUsage = new("1.3.6.1.5.5.7.3.1");
     private static readonly Oid ClientUsage = new("1.3.6.1.5.5.7.3.2");
 
@@ -79,6 +80,11 @@ internal static class CertificateCheck
             names.Add(common);
         return names;
     }
+
+    /// <summary>Whether a certificate limits its usage, and excludes servers.</summary>
+    public static bool IsForClientsOnly(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(static limit =>
+            !limit.EnhancedKeyUsages.OfType<Oid>().Any(static usage => usage.Value == ServerUsage.Value || usage.Value == AnyUsage));
 
     private static string Describe(X509Certificate2 certificate) => $"its certificate '{certificate.Subject}'";
 

@@ -17,6 +17,7 @@ public sealed class ContainerSettingsTests
     [InlineData("http://127.0.0.1:5000", "urls=http://unix:/run/a.sock;http://*:0;http://127.0.0.1:5000")]
     [InlineData("http://a.example:82", "urls=http://*:81", "Kestrel:Endpoints:Site:Url=http://*:82")]
     [InlineData("http://proxy.example:1", "http_ports=80", "consensus:advertise_http=proxy.example:1")]
+    [InlineData("https://proxy.example:1", "consensus:advertise_http=HTTPS://proxy.example:1/")]
     public void A_node_advertises_the_http_endpoint_on_which_the_application_listens(string expected, params string[] settings) =>
         Assert.Equal(expected, Read(settings).Addresses.AdvertisedHttp);
 
@@ -28,6 +29,17 @@ public sealed class ContainerSettingsTests
     public void Keys_that_the_port_of_an_image_overrides_get_a_warning(string? expected, params string[] settings) => Assert.Equal(
         expected,
         Read(["http_ports=80", .. settings]).Warnings.SingleOrDefault(static warning => warning.Contains("HTTP_PORTS"))?.Split(',')[0]);
+
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("a-token-of-16-characters", false)]
+    public void Roles_for_callers_get_a_warning_while_anyone_can_pass_for_a_member(string token, bool warns) => Assert.Equal(
+        warns,
+        Read([
+            "consensus:admin_api:enable_auth=true",
+            "consensus:admin_api:api_key=a-key-of-16-characters",
+            $"consensus:security:cluster_token={token}",
+        ]).Warnings.Any(static warning => warning.Contains("can pass for a member")));
 
     [Theory]
     [InlineData(96, 1, 64)]

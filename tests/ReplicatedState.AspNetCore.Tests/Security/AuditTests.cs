@@ -21,10 +21,12 @@ public sealed class AuditTests
 
         await http.PostAsJsonAsync($"http://{node.HttpAddress}/consensus/nodes/remove?force=true&key=secret", new { node_id = "n\n9" });
         await node.Consensus.SnapshotAsync();
+        await http.PostAsync($"http://{node.HttpAddress}/consensus/snapshot?machine=system", content: null);
 
         await LoggedAsync("""anonymous at 127.0.0.1: POST /consensus/nodes/remove?force=true {"node_id":"n\n9"} was refused""");
         await LoggedAsync("RemoveMember(n 9) ended as Refused: The cluster has no member 'n 9'.");
         await LoggedAsync("TakeSnapshot() ended as Done");
+        await LoggedAsync("POST /consensus/snapshot?machine=system");
 
         Task LoggedAsync(string text) => node.HoldsAsync(text, () => Task.FromResult(node.Log.Messages.Any(line => line.Contains(text))));
     }

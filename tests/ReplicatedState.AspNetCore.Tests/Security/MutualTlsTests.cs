@@ -4,8 +4,13 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
@@ -46,6 +51,22 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
             },
             formsCluster: false);
         await cluster.WarnedAsync("a node says that it is 'n3', and its certificate is for n7, localhost, 127.0.0.1");
+    }
+
+    [Fact]
+    public async Task A_certificate_for_clients_makes_calls_and_opens_no_stream_of_a_peer()
+    {
+        await using SecureCluster cluster = await StartAsync(1, Protect);
+        string billing = _authority.Issue("billing.pem", ["billing"], isForClientsOnly: true);
+        var options = new ReplicatedStateClientOptions();
+        Present(options.Security, billing);
+        using var dialler = new NodeDialler(cluster.PeerAddress(0), options.Connections, NullLogger.Instance);
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+
+        using IDialledStream lane = await dialler.OpenAsync(LaneNames.Of(Lane.Control), [], greeting: null, patience.Token);
+
+        await cluster.WarnedAsync("refuses the caller as a peer: the certificate 'CN=billing' lacks the usage serverAuth");
+        Assert.Equal("billing: hello", await cluster.WriteAsync(0, client => Present(client, billing)));
     }
 
     [Theory]

@@ -33,7 +33,7 @@ internal sealed class TestAuthority : IDisposable
     public string CaFile => Path.Combine(_directory, "ca.pem");
 
     /// <summary>Issues a certificate for names and 127.0.0.1; returns the file with certificate and key.</summary>
-    public string Issue(string file, string[] names, int daysValid = 90, bool isForServersOnly = false)
+    public string Issue(string file, string[] names, int daysValid = 90, bool isForServersOnly = false, bool isForClientsOnly = false)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={names[0]}", key, HashAlgorithmName.SHA256);
@@ -44,6 +44,8 @@ internal sealed class TestAuthority : IDisposable
         request.CertificateExtensions.Add(alternatives.Build());
         if (isForServersOnly)
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false));
+        if (isForClientsOnly)
+            request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], critical: false));
         if (Url is not null)
             request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(ocspUris: null, [Url]));
         byte[] serial = RandomNumberGenerator.GetBytes(16);

@@ -16,11 +16,13 @@ x-node: &node
 x-cluster: &cluster
   CONSENSUS_PEERS: n1=n1:7000,n2=n2:7000,n3=n3:7000
   CONSENSUS_BOOTSTRAP: never
+  CONSENSUS_STORAGE_PATH: /home/app/data
   # This store keeps no entries in memory, which matters under a memory limit.
   CONSENSUS_STORAGE__TYPE: journal
   # Callers through a published port aren't local, so rsctl and the dashboard need a key to change the cluster.
   # CONSENSUS_ADMIN_API__ENABLE_AUTH: "true"
   # CONSENSUS_ADMIN_API__API_KEY: ${ADMIN_KEY}
+  # CONSENSUS_SECURITY__CLUSTER_TOKEN: ${CLUSTER_TOKEN}
 
 # A new volume gets the owner of the directory that it covers, and /home/app belongs to the image's user.
 services:
