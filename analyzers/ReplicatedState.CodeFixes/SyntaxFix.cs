@@ -59,11 +59,16 @@ public abstract class SyntaxFix : CodeFixProvider
         where T : SyntaxNode
     {
         SyntaxToken comma = SyntaxFactory.Token(SyntaxKind.CommaToken).WithTrailingTrivia(SyntaxFactory.Space);
-        SyntaxNodeOrTokenList all = list.GetWithSeparators();
-        return SyntaxFactory.SeparatedList<T>(
-            list.Count == 0 ? all.Add(item)
-            : place == 0 ? all.InsertRange(0, [item, comma])
-            : all.InsertRange((2 * place) - 1, [comma, item]));
+        if (list.Count == 0)
+            return list.Add(item);
+
+        // The new item shares the line of its neighbour, so it takes over that one's indentation or end of line.
+        T neighbour = list[System.Math.Max(place - 1, 0)];
+        return SyntaxFactory.SeparatedList<T>(list.GetWithSeparators().ReplaceRange(
+            neighbour,
+            place == 0
+                ? [item.WithLeadingTrivia(neighbour.GetLeadingTrivia()), comma, neighbour.WithoutLeadingTrivia()]
+                : [neighbour.WithoutTrailingTrivia(), comma, item.WithTrailingTrivia(neighbour.GetTrailingTrivia())]));
     }
 
     /// <summary>Whether the member around the finding has no more errors afterwards. The rewrite must keep the file's members.</summary>

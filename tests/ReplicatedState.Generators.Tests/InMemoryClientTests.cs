@@ -88,6 +88,7 @@ public sealed class InMemoryClientTests
         Assert.Equal(
             "why", (await Assert.ThrowsAsync<CommandRejectedException>(async () => await _client.RefuseAsync("why"))).RejectionCode);
         await Assert.ThrowsAsync<CommandFailedException>(async () => await _client.SomeAsync(7));
+        await Assert.ThrowsAsync<CommandFailedException>(async () => await _client.MisuseAsync());
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
             await _client.AddAsync(["x"], new CancellationToken(canceled: true)));
         Assert.Equal(1, await _client.AddAsync("only"));

@@ -63,7 +63,8 @@ public sealed class CompareOrdinallyFix : SyntaxFix
         method.Name.Identifier.ValueText switch
         {
             "StartsWith" or "EndsWith" or "IndexOf" or "LastIndexOf" => call.WithArgumentList(With(call.ArgumentList, Comparison)),
-            "Compare" when call.ArgumentList.Arguments.Count is 2 or 5 => SignOf(call, $"{call.Expression}{With(call.ArgumentList, Comparison)}"),
+            "Compare" when call.ArgumentList.Arguments.Count is 2 or 5 =>
+                SignOf(call, $"{call.Expression}{With(call.ArgumentList, Comparison)}"),
             "CompareTo" => SignOf(call, $"string.CompareOrdinal({method.Expression}, {call.ArgumentList.Arguments[0]})"),
             "ToUpper" or "ToLower" when call.ArgumentList.Arguments.Count == 0 =>
                 SyntaxFactory.ParseExpression($"{method.Expression}.{method.Name}Invariant()"),

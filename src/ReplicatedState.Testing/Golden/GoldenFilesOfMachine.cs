@@ -84,6 +84,7 @@ public sealed class GoldenFiles<TMachine>
 
     private GoldenFile Record(IReadOnlyList<ProbeCall> calls, int level)
     {
+        using InvariantCultureScope culture = InvariantCultureScope.Enter();
         int version = _definition.Manifest.Version;
         GoldenCommand[] commands = [.. calls.Where(static call => !call.IsQuery).Select(GoldenCommand.Of)];
         IStateMachine machine = Execute(commands, version, level, out _, out UInt128 effects);
@@ -103,6 +104,7 @@ public sealed class GoldenFiles<TMachine>
             return $"it is of version {file.Version}, and this build has version {_definition.Manifest.Version}";
         if (file.Level > BehaviorLevels.Newest)
             return $"it is of behaviour level {file.Level}, and this release of ReplicatedState knows level {BehaviorLevels.Newest}";
+        using InvariantCultureScope culture = InvariantCultureScope.Enter();
         IStateMachine lived = Execute(file.Commands, file.Version, file.Level, out string? difference, out UInt128 effects);
         if (difference is not null)
             return difference;

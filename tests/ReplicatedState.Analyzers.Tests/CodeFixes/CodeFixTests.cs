@@ -26,6 +26,9 @@ public sealed class CodeFixTests
     [InlineData(
         "[Command] public Guid Do(int a, // why\n int b /* how */ = 1) => Guid.NewGuid();",
         "[Command] public Guid Do(int a, CommandContext context, // why\n int b /* how */ = 1) => context.NewGuid();")]
+    [InlineData(
+        "[Command] public Guid Do(\n    int a = 1) => Guid.NewGuid();",
+        "[Command] public Guid Do(\n    CommandContext context, int a = 1) => context.NewGuid();")]
     public Task Time_and_chance_come_from_the_context(string before, string after) => FixesAsync(new UseContextFix(), before, after);
 
     [Theory]

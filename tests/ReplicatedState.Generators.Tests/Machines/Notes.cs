@@ -35,6 +35,9 @@ public sealed partial class Notes
     public void Fail(string why) => throw new InvalidOperationException($"{why} {-1.5}");
 
     [Command]
+    public void Misuse() => throw new InvalidCommandException("misused");
+
+    [Command]
     public void Lose(int number, CommandContext context)
     {
         context.Emit(new NoteLost(number));

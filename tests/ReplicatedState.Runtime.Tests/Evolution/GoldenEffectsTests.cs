@@ -1,3 +1,4 @@
+using System.Globalization;
 using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Evolution;
@@ -19,6 +20,19 @@ public sealed class GoldenEffectsTests
 
     [Fact]
     public void A_changed_event_fails_the_check() => AssertFails(GoldenFiles.Of<LouderReminders>(Folder).AssertUnderstood);
+
+    [Fact]
+    public async Task Files_are_checked_in_the_culture_of_a_node()
+    {
+        var foreign = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        foreign.NumberFormat.NumberDecimalSeparator = ",";
+        CultureInfo.CurrentCulture = foreign;
+        var files = GoldenFiles.Of<Prices>(Path.Combine(Folder, "../GoldenPrices"));
+
+        await files.KeepAsync("label", (IPricesClient prices) => prices.LabelAsync(1.5).AsTask());
+
+        Assert.Single(files.AssertUnderstood());
+    }
 
     private static void AssertFails(Func<object> check) =>
         Assert.Contains("other events or set other timers", Assert.Throws<GoldenFileException>(check).Message, StringComparison.Ordinal);
@@ -75,4 +89,14 @@ public sealed partial class LouderReminders
 
     [Command]
     public void Ring() => _set--;
+}
+
+[ReplicatedStateMachine("prices")]
+public sealed partial class Prices
+{
+    [State] private string _label = "";
+
+    [Command]
+    [DeterministicSafe("whoever executes it sees to the culture, which is what the test is about")]
+    public string Label(double price) => _label = $"{price}";
 }

@@ -236,7 +236,7 @@ public sealed class InMemoryMachine
                 var writer = new MessagePackWriter(body);
                 Machine.Apply(ref reader, _context, ref writer);
                 writer.Flush();
-            });
+            }, isCommand: true);
             _effects.Commit(_index, _nowMs);
             NotifyWatchers();
             return body.WrittenSpan.ToArray();
@@ -250,7 +250,7 @@ public sealed class InMemoryMachine
     /// <summary>
     /// Runs the machine's code as a node does: with the invariant culture, and with exceptions converted to those that a client gets.
     /// </summary>
-    private static void Run(Action code)
+    private static void Run(Action code, bool isCommand = false)
     {
         CultureInfo before = CultureInfo.CurrentCulture;
         CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
@@ -258,7 +258,7 @@ public sealed class InMemoryMachine
         {
             code();
         }
-        catch (Exception error) when (error is not ConsensusException)
+        catch (Exception error) when (isCommand ? error is not CommandRejectedException : error is not ConsensusException)
         {
             throw new CommandFailedException(error.GetType().ToString(), error.Message);
         }
