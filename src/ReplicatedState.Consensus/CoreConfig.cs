@@ -57,8 +57,7 @@ public sealed record CoreConfig
     /// <summary>The preference for this voter as leader, 0 or more. Where no voter is preferred, all have the same value.</summary>
     /// <remarks>
     /// Among the healthy voters, the one with the highest priority campaigns first. A leader transfers leadership to a voter of higher
-    /// priority that has been healthy for a while; this needs <see cref="CheckQuorum"/>, which measures health. Priority never outweighs
-    /// the log: only a candidate whose log is up to date is elected.
+    /// priority that has been healthy for a while. Priority never outweighs the log: only a candidate whose log is up to date is elected.
     /// </remarks>
     public int Priority { get; init; }
 

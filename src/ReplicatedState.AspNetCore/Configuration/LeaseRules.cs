@@ -34,10 +34,6 @@ internal static class LeaseRules
             report.Refuse($"election.priority: {election.Priority} is less than 0");
         if (election.Priority > 0 && !election.PriorityElection)
             report.Warn($"election.priority: {election.Priority} counts only with election.priority_election: true");
-        if (election.PriorityElection && !options.Raft.CheckQuorum)
-            report.Warn(
-                "election.priority_election needs raft.check_quorum: without it, a leader doesn't check whether other voters are healthy, "
-                + "and never transfers its leadership to one of higher priority");
         if (election.LeaderStickiness < TimeSpan.Zero)
             report.Refuse("election.leader_stickiness must not be negative");
         else if (election.LeaderStickiness > TimeSpan.Zero && election.LeaderStickiness < options.Raft.ElectionTimeoutMin)

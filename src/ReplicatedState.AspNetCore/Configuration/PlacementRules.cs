@@ -47,8 +47,6 @@ internal static class PlacementRules
             report.Refuse($"election.priority must be less than {PrioritiesPerZone} if election.preferred_zones is set");
         if (!options.Labels.ContainsKey("zone"))
             report.Warn("election.preferred_zones is set, and this node has no labels.zone: it is among the last to lead");
-        if (!options.Raft.CheckQuorum)
-            report.Warn("election.preferred_zones needs raft.check_quorum: without it, leadership never moves to a better zone");
     }
 
     private static bool IsText(string? text) => text is { Length: > 0 and <= TextLengthMax } && !text.Any(char.IsControl);

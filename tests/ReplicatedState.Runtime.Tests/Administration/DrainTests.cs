@@ -59,6 +59,65 @@ public sealed class DrainTests
         Assert.Equal(3, write.Number);
     }
 
+    [Fact]
+    public void A_drained_leader_keeps_leading_until_another_voter_has_applied_its_log()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        foreach (TestNode follower in followers)
+            follower.Actors.Hold(static name => name == "apply 1");
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(5_000);
+
+        SetDrained(leader, true);
+
+        AssertNoElection(cluster);
+        followers[0].Actors.Release();
+        cluster.RunUntil(() => followers[0].Leads());
+    }
+
+    [Theory]
+    [InlineData("hung", 1)]
+    [InlineData("full", 1)]
+    [InlineData("starved", 0)]
+    public void A_leader_yields_to_a_drained_voter_if_that_one_can_see_its_trouble(string trouble, uint elections)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        ulong term = leader.Group()!.Term;
+        foreach (TestNode follower in cluster.Nodes.Where(node => node != leader))
+            SetDrained(follower, true);
+        cluster.RunFor(1_000);
+        leader.IsThreadPoolWaiting = trouble == "starved";
+        if (trouble == "hung")
+            leader.Actors.Hold(static name => name == "apply 1");
+        if (trouble == "full")
+            (leader.Space.Free, leader.Space.Total) = (1 << 20, 1L << 30);
+        leader.Command(Tally.Add("a", 1));
+
+        cluster.RunFor(60_000);
+
+        Assert.Equal((elections == 0, term + elections), (leader.Leads(), cluster.Leader.Group()!.Term));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_stepdown_passes_over_a_voter_whose_disk_is_nearly_full(int full)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        (followers[full].Space.Free, followers[full].Space.Total) = (1 << 20, 1L << 30);
+        cluster.RunFor(5_000);
+        ulong term = cluster.Leader.Group()!.Term;
+
+        cluster.Leader.Administer(AdministrationAction.TransferLeadership);
+
+        cluster.RunUntil(() => followers[1 - full].Leads());
+        Assert.Equal(term + 1, followers[1 - full].Group()!.Term);
+    }
+
     private static void SetDrained(TestNode node, bool isDrained) => new ClusterAdmin(node.Running!).SetDrained(isDrained);
 
     private static void AssertNoElection(TestCluster cluster)

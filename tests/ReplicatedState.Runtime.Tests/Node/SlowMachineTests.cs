@@ -37,6 +37,24 @@ public sealed partial class SlowMachineTests : IDisposable
     }
 
     [Fact]
+    public void A_follower_whose_machine_hangs_does_not_keep_leadership_that_it_wins()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode hung = cluster.Nodes.First(static node => !node.Leads());
+        hung.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(45_000);
+        cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Succession
+            .TransferTo(hung.Running!.Status.Identity!.RaftId, "it would have won an election");
+        cluster.RunUntil(() => hung.Leads());
+        ulong term = hung.Group()!.Term;
+
+        cluster.RunFor(20_000);
+
+        Assert.Equal((false, term + 1), (hung.Leads(), cluster.Leader.Group()!.Term));
+    }
+
+    [Fact]
     public void A_preferred_voter_gets_leadership_back_only_when_its_machine_no_longer_hangs()
     {
         var cluster = new TestCluster(3);

@@ -41,6 +41,26 @@ public sealed class StarvationTests
     }
 
     [Fact]
+    public void A_preferred_voter_that_starves_whenever_it_leads_gets_leadership_back_ever_later()
+    {
+        var cluster = new TestCluster(3);
+        TestNode preferred = cluster.Nodes[1];
+        preferred.Options = preferred.Options with { Raft = TestCluster.Raft with { Priority = 5 } };
+        cluster.Nodes.ForEach(static node => node.Start());
+        cluster.RunUntil(() => cluster.IsSettled && preferred.Leads());
+
+        foreach (int timeouts in (int[])[4, 8, 16, 32])
+        {
+            preferred.IsThreadPoolWaiting = true;
+            cluster.RunUntil(() => !preferred.Leads());
+            preferred.IsThreadPoolWaiting = false;
+            long yieldedAtMs = cluster.Clock.MonotonicMs;
+            cluster.RunUntil(() => preferred.Leads(), 40 * TimeoutMs);
+            Assert.InRange(cluster.Clock.MonotonicMs - yieldedAtMs, (timeouts - 1) * TimeoutMs, (timeouts + 2) * TimeoutMs);
+        }
+    }
+
+    [Fact]
     public void Leadership_does_not_circle_while_all_nodes_starve()
     {
         TestCluster cluster = TestCluster.Formed(3);

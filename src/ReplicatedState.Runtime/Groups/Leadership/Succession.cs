@@ -65,7 +65,11 @@ internal sealed class Succession(
     /// <summary>
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
-    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(StepDown(IsUndrained) || core.StepDown(Stays), reason);
+    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(
+        core.StepDown(voter => Stays(voter) && IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs) && _slightLag.KeepsUp(voter))
+        || StepDown(IsUndrained)
+        || core.StepDown(Stays),
+        reason);
 
     /// <summary>
     /// Transfers leadership because the node stops, and returns whether it should wait. The successor may need this node's vote, and
@@ -122,12 +126,21 @@ internal sealed class Succession(
     }
 
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>
-    public void TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
+    public bool TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries, nowMs)), reason);
 
+    /// <summary>Transfers leadership to a drained voter. It passes leadership back, unless it can see this node's trouble.</summary>
+    public bool TransferToDrained(string reason, ulong applied, long nowMs) => Note(
+        StepDown(voter => IsFit(voter, mustTakeEntries: false, nowMs) && !IsUndrained(voter) && _graveLag.HasApplied(voter, applied)),
+        reason);
+
     /// <summary>Transfers leadership to such a voter only if it has applied an index, so that leadership doesn't circle.</summary>
-    public void TransferToApplied(ulong index, string reason, long nowMs) =>
+    public bool TransferToApplied(ulong index, string reason, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && _graveLag.HasApplied(voter, index)), reason);
+
+    /// <summary>A drained leader still serves, so it transfers leadership only to a voter that would serve as well.</summary>
+    public bool TransferWhileDrained(long nowMs) =>
+        Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter)), "it is drained");
 
     /// <summary>Whether a majority of the voters is up and takes entries, without this node.</summary>
     public bool OthersCanCommit(long nowMs)

@@ -26,6 +26,8 @@ internal sealed class Yielding(
     /// <summary>Callers have given up by then, so they don't repeat a query that never ends on the next leader.</summary>
     private const long CallMsMax = 30_000;
 
+    private const string DiskIsFull = "its disk is nearly full";
+    private readonly PriorityWaiver _waiver = new(4L * node.Options.Raft.ElectionTimeoutMaxMs);
     private long _nextWhereHungMs = long.MaxValue;
     private bool _hungAsFollower;
     private long _nextWhereStalledMs = long.MaxValue;
@@ -46,10 +48,12 @@ internal sealed class Yielding(
     {
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
         core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion
-            || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs);
+            || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs)
+            || (node.Options.Raft.Priority > 0 && _waiver.Holds(nowMs)); // a waiver keeps the group awake
         // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.
-        if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs))
-            succession.TransferToFit("its disk is nearly full", mustTakeEntries: true, nowMs);
+        if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs)
+            && !succession.TransferToFit(DiskIsFull, mustTakeEntries: true, nowMs))
+            succession.TransferToDrained(DiskIsFull, applied: 0, nowMs);
         YieldWhereStalled(nowMs);
         YieldWhereDrained(nowMs);
         YieldWhereHung(nowMs);
@@ -87,29 +91,42 @@ internal sealed class Yielding(
         CoreStatus status = core.Status;
         bool stalls = status.Durable.Index == _durable && status.HardState.Commit > _durable;
         _durable = status.Durable.Index;
-        if (IsDue(stalls, ref _nextWhereStalledMs, nowMs))
-            succession.TransferToFit("its disk stalls", mustTakeEntries: true, nowMs);
+        if (IsDue(stalls, ref _nextWhereStalledMs, nowMs) && succession.TransferToFit("its disk stalls", mustTakeEntries: true, nowMs))
+            _waiver.OnYield(nowMs);
     }
 
-    /// <summary>All replicas may hang or starve. A node that did so before it led keeps leading, or leadership would circle.</summary>
+    /// <summary>
+    /// All replicas may hang or starve, and leadership must not circle. So a node that hung before it led yields only to a voter that has
+    /// applied more. No report shows starvation, so a node that starved before it led keeps leading.
+    /// </summary>
     private void YieldWhereHung(long nowMs)
     {
         bool hangs = Hangs;
         _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
-        if (IsDue(hangs && !_hungAsFollower, ref _nextWhereHungMs, nowMs))
-            succession.TransferToFit(node.IsStarved ? "its thread pool is starved" : "its machine hangs", mustTakeEntries: true, nowMs);
+        bool machineHangs = loans.CallMs > CallMsMax;
+        if (!IsDue(_hungAsFollower ? machineHangs : hangs, ref _nextWhereHungMs, nowMs))
+            return;
+        string reason = node.IsStarved ? "its thread pool is starved" : "its machine hangs";
+        ulong applied = core.Status.Applied;
+        bool yields = _hungAsFollower
+            ? succession.TransferToApplied(applied + 1, reason, nowMs)
+            : succession.TransferToFit(reason, mustTakeEntries: true, nowMs);
+        if (yields || (machineHangs && succession.TransferToDrained(reason, _hungAsFollower ? applied + 1 : applied, nowMs)))
+            _waiver.OnYield(nowMs);
     }
 
     /// <summary>
     /// A drained node still campaigns, because it may be the only voter whose log has every committed entry. If it wins, it passes
-    /// leadership on. Writes wait during a transfer, so there is a pause after each attempt.
+    /// leadership on. Writes wait during a transfer, so there is a pause after each one.
     /// </summary>
     private void YieldWhereDrained(long nowMs)
     {
         if (!node.IsDrained || core.Role != RaftRole.Leader || nowMs < _nextWhereDrainedMs || !succession.HasReports(nowMs))
             return;
-        _nextWhereDrainedMs = nowMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs);
-        succession.TransferToFit("it is drained", mustTakeEntries: true, nowMs);
+        _nextWhereDrainedMs = nowMs
+            + (succession.TransferWhileDrained(nowMs)
+                ? 2L * node.Options.Raft.ElectionTimeoutMaxMs
+                : node.Options.Raft.ElectionTimeoutMinMs);
     }
 
     /// <summary>

@@ -1,0 +1,24 @@
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>
+/// How long a voter's priority doesn't count after it has yielded leadership. The load of a leader may have caused its trouble: then it
+/// seems healthy as a follower, and would get leadership back at once. So the time doubles with each yield.
+/// </summary>
+/// <param name="firstMs">The time after a first yield.</param>
+internal sealed class PriorityWaiver(long firstMs)
+{
+    private const long WaiverMsMax = 10 * 60_000;
+    private long _lengthMs;
+    private long _untilMs = long.MinValue;
+
+    public bool Holds(long nowMs) => nowMs < _untilMs;
+
+    /// <summary>Begins a waiver. Attempts during one don't lengthen it, and a long time without trouble forgets the earlier ones.</summary>
+    public void OnYield(long nowMs)
+    {
+        if (Holds(nowMs))
+            return;
+        _lengthMs = nowMs - WaiverMsMax > _untilMs ? firstMs : Math.Min(2 * _lengthMs, WaiverMsMax);
+        _untilMs = nowMs + _lengthMs;
+    }
+}
