@@ -118,7 +118,7 @@ internal sealed class EncodingAgreement(
             + $"because the binary differs from that of '{name}' although both have version {_own.Version} of the machine '{_own.Name}': "
             + $"{ApplicationText.Shorten(EncodingDifference.Describe(_own, other.Machine, name))}. "
             + "The node votes and stores, and the others go on. Install the binary that they have and restart; "
-            + "or give the change a new machine version, which takes effect when every node has it.";
+            + "or leave released types as they are, and add new ones with Since in a new machine version (docs/upgrades.md).";
         if (sentence == machine.Difference)
             return;
         if (_own.IsEstablished)
