@@ -61,6 +61,23 @@ public sealed class StarvationTests
     }
 
     [Fact]
+    public void Leadership_circles_ever_slower_if_every_leader_starves()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        ulong term = cluster.Leader.Group()!.Term;
+
+        for (int i = 0; i < 1000; i++)
+        {
+            cluster.Nodes.ForEach(static node => node.IsThreadPoolWaiting = node.Leads());
+            cluster.RunFor(TimeoutMs / 5);
+        }
+
+        // Each of three nodes can yield six times in 200 timeouts: 4 + 8 + 16 + 32 + 64 of them lie between.
+        Assert.InRange(cluster.Nodes.Max(static node => node.Group()!.Term) - term, 3UL, 18UL);
+    }
+
+    [Fact]
     public void Leadership_does_not_circle_while_all_nodes_starve()
     {
         TestCluster cluster = TestCluster.Formed(3);

@@ -104,7 +104,9 @@ internal sealed class Yielding(
         bool hangs = Hangs;
         _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
         bool machineHangs = loans.CallMs > CallMsMax;
-        if (!IsDue(_hungAsFollower ? machineHangs : hangs, ref _nextWhereHungMs, nowMs))
+
+        // If the load of leading starves every node in turn, the waiver slows the circle down.
+        if (!IsDue(machineHangs || (hangs && !_hungAsFollower && !_waiver.Holds(nowMs)), ref _nextWhereHungMs, nowMs))
             return;
         string reason = node.IsStarved ? "its thread pool is starved" : "its machine hangs";
         ulong applied = core.Status.Applied;
