@@ -67,6 +67,12 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             return;
         }
 
+        if (replica.Id != GroupId.System && parts.Supervisor.Superseded is { } superseded)
+        {
+            Reject(request, ReplyStatus.NoLeader, superseded);
+            return;
+        }
+
         // A removed node's state never changes again, so a client that got answers here would stay behind for good.
         if (request.Kind is RequestKind.Query or RequestKind.Watch && replica.Id != GroupId.System && parts.Supervisor.IsRemoved)
         {

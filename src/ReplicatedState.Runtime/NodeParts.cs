@@ -10,6 +10,7 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Persistence;
+using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Snapshots;
@@ -73,7 +74,10 @@ internal sealed class NodeParts
         Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax);
         var queue = new SupervisorQueue();
         var sender = new PeerSender(Node, Peers);
-        var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath));
+        var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath))
+        {
+            StartedAsSurvivor = ForcedRecovery.HasLeftAlone(store, identity),
+        };
         ClientAddresses = new ClientAddresses(handshake, View);
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
         var files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
@@ -202,7 +206,15 @@ internal sealed class NodeParts
     public BackupBuilder BeginBackup() => new(Node, View, Groups, Machines, _directory, Protection, _store, _services.Entropy);
 
     /// <summary>Requests a change of the cluster. Any thread.</summary>
-    public void Administer(AdministrationRequest request) => _administrator.Submit(_audit.Watch(request));
+    public void Administer(AdministrationRequest request)
+    {
+        // Removing the recovered node here would make this one forget the recovery.
+        request = _audit.Watch(request);
+        if (Supervisor.Superseded is { } superseded)
+            request.Complete(AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, superseded));
+        else
+            _administrator.Submit(request);
+    }
 
     /// <summary>Closes everything, when all shards are done.</summary>
     public void Close()

@@ -45,6 +45,7 @@ internal static class NodeStatuses
             LowSpace = parts.Space.Refusal,
             IsDrained = node.IsDrained,
             WaitReason = parts.Supervisor.WaitReason,
+            IsSuperseded = parts.Supervisor.Superseded is not null,
             UptimeMs = uptimeMs,
             OpenResults = parts.Cursors.Count,
             OpenResultBytes = parts.Cursors.Memory.Bytes,

@@ -326,7 +326,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
 
     private GroupReplica? Serving(string? machine)
     {
-        GroupReplica? replica = _parts is { Supervisor.IsRemoved: false } parts ? parts.Groups.Find(machine) : null;
+        GroupReplica? replica = _parts is { Supervisor: { IsRemoved: false, Superseded: null } } parts ? parts.Groups.Find(machine) : null;
         return replica?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null } ? replica : null;
     }
 

@@ -41,6 +41,9 @@ internal sealed class Supervisor(
     /// <inheritdoc cref="MemberWatch.IsRemoved"/>
     public bool IsRemoved => members.IsRemoved;
 
+    /// <inheritdoc cref="MemberWatch.Superseded"/>
+    public string? Superseded => members.Superseded;
+
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
     {

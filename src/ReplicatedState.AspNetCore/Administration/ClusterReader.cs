@@ -71,7 +71,8 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
             LeaderId = group?.LeaderName,
             LeaderAddress = group?.LeaderAddress,
             LeaderHttpAddress = string.IsNullOrEmpty(http) ? null : http,
-            IsLeader = group is { Role: RaftRole.Leader, IsInQuarantine: false } && GroupSelection.IsActive(status, group),
+            IsLeader = group is { Role: RaftRole.Leader, IsInQuarantine: false } && !status.IsSuperseded
+                && GroupSelection.IsActive(status, group),
             CurrentRole = group is null ? "none" : GroupSelection.Lower(group.Role),
             Term = group?.Term ?? 0,
         };

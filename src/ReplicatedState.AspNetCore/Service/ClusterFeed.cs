@@ -107,9 +107,10 @@ internal sealed class ClusterFeed : IHostedService
         lock (_gate)
         {
             NodeStatus status = node.LastStatus;
-            if (status.StalledGroups.Count == 0 && !_wasStalled)
+            bool isStalled = status.StalledGroups.Count > 0 || status.IsSuperseded; // no group reports a missed recovery either
+            if (!isStalled && !_wasStalled)
                 return;
-            _wasStalled = status.StalledGroups.Count > 0;
+            _wasStalled = isStalled;
             foreach (GroupStatus group in status.Groups)
                 Tell(_ofLeadership, () => ClusterReader.LeadershipOf(status, group));
         }

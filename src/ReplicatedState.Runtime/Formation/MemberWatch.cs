@@ -20,9 +20,13 @@ internal sealed class MemberWatch(
     private string? _apart;
     private bool _wasMember;
     private volatile bool _isRemoved;
+    private volatile string? _superseded;
 
     /// <summary>Whether this node has learned of its removal from the cluster. Any thread.</summary>
     public bool IsRemoved => _isRemoved;
+
+    /// <summary>How this node has learned that a forced recovery replaced its cluster; null if it hasn't. Any thread.</summary>
+    public string? Superseded => _superseded;
 
     /// <summary>Checks the members, and returns why this node takes no part in the cluster; null if it does.</summary>
     public string? Look(long nowMs)
@@ -42,9 +46,10 @@ internal sealed class MemberWatch(
         _seen = cluster;
         WarnOfStrangers(cluster);
         _isRemoved = HasLeft(cluster) || PeersSayRemoved();
+        _superseded = FindSuperseded();
         string? apart = _isRemoved
             ? $"Node '{node.Options.Name}' was removed from the cluster. Stop it; or empty its data directory and add it as a new member."
-            : WhyApart();
+            : _superseded ?? WhyApart();
         if (apart is not null && apart != _apart)
             node.Log.Refused(apart);
         return _apart = apart;
@@ -111,6 +116,20 @@ internal sealed class MemberWatch(
         return false;
     }
 
+    /// <summary>Nodes that have missed a recovery accept each other, and may have a majority. What they acknowledge is lost.</summary>
+    private string? FindSuperseded()
+    {
+        foreach (Peer peer in peers.All)
+        {
+            if (peer.IsOfLaterEpoch)
+                return $"ClusterMismatch: the cluster was recovered by force on '{peer.Name}' at {peer.Address}, so node "
+                    + $"'{node.Options.Name}' takes no calls. Empty its data directory and add it again. "
+                    + $"If that recovery was a mistake, stop '{peer.Name}' and restart this node instead.";
+        }
+
+        return null;
+    }
+
     private string? WhyApart()
     {
         // The data directory holds a cluster of one, although this node was to be a member of a larger one. It would accept writes that the
@@ -120,17 +139,14 @@ internal sealed class MemberWatch(
                 + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'. "
                 + "The data directory of this node holds a cluster of its own.";
         string? refusal = null;
-        bool hasPeer = false;
         foreach (Peer peer in peers.All)
         {
-            // Nodes that have missed a recovery accept each other, but their history is superseded.
-            if (peer is { IsOfLaterEpoch: true, Refusal: { } superseded })
-                return superseded;
-            hasPeer |= peer.IsConnected;
+            if (peer.IsConnected)
+                return null;
             refusal ??= peer.Refusal;
         }
 
-        return hasPeer ? null : refusal;
+        return refusal;
     }
 
     private bool ShouldBeWith(Greeting foreign) =>

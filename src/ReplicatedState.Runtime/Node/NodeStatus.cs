@@ -58,6 +58,9 @@ public sealed record NodeStatus(
     /// </summary>
     public string? WaitReason { get; init; }
 
+    /// <summary>Whether it has learned that a forced recovery replaced its cluster.</summary>
+    internal bool IsSuperseded { get; init; }
+
     /// <summary>Whether an operator has drained it: it isn't ready, and leads only if no other voter can.</summary>
     public bool IsDrained { get; init; }
 

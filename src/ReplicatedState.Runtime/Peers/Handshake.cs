@@ -38,6 +38,12 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     /// <summary>The founders, configured or chosen from discovery, sorted. A cluster forms only if all name the same ones.</summary>
     public IReadOnlyList<string> PeerNames { get => _peerNames; set => _peerNames = [.. value]; }
 
+    /// <summary>Whether this node was the only voter of a recovered cluster when it started.</summary>
+    public bool StartedAsSurvivor { get; init; }
+
+    /// <summary>Whether such a node has yet to apply its recovery. Until then its records don't show whom that has removed.</summary>
+    public bool IsRecovering => StartedAsSurvivor && view.State.Epoch < node.Identity.Epoch;
+
     /// <summary>This node's current greeting.</summary>
     public Greeting Own(string? refusal = null)
     {
@@ -112,6 +118,10 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             if (identity.Epoch != other.Epoch)
                 return $"ClusterMismatch: the cluster was recovered by force; node '{other.Name}' is of epoch {other.Epoch}, this node "
                     + $"'{node.Options.Name}' of epoch {identity.Epoch}. Empty the data directory of the older one and let it join again.";
+
+            // Another survivor may have been recovered too. It has the same epoch and terms, so it would pass for a leader.
+            if (IsRecovering)
+                return $"Node '{node.Options.Name}' accepts '{other.Name}' only after it has applied its forced recovery.";
         }
 
         return JudgeName(other) ?? JudgeAddress(other);

@@ -71,7 +71,7 @@ internal sealed class Peer : IDisposable
         set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Whether its last answer came from this cluster after a recovery that this node has missed. Any thread.</summary>
+    /// <summary>Whether its last answer showed a forced recovery that this node has missed. Any thread.</summary>
     public bool IsOfLaterEpoch
     {
         get => Volatile.Read(ref field);

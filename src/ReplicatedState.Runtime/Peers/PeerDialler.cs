@@ -30,7 +30,7 @@ internal sealed class PeerDialler(
             return Refuse($"What answers at {peer.Address} is no node of this protocol: {malformed.Message}");
         }
 
-        if (NoteRefusal(answer) is { } refused)
+        if (NoteRefusal(answer, proof) is { } refused)
         {
             // Only a leader that has heard this node can readmit it, and the configured peers may not include that leader.
             if (answer.Refusal!.StartsWith(Handshake.Wiped, StringComparison.Ordinal) && handshake.Judge(answer, proof) is null)
@@ -89,23 +89,21 @@ internal sealed class PeerDialler(
     }
 
     /// <summary>Records what an answer means for this node's place in the cluster, and returns its refusal as a message.</summary>
-    private string? NoteRefusal(Greeting answer)
+    private string? NoteRefusal(Greeting answer, PeerProof? proof)
     {
         NodeIdentity identity = node.Identity;
-        bool isOfThisCluster = answer.Cluster is not null && answer.Cluster == identity.ClusterGuid;
+        bool isOfThisCluster =
+            answer.Cluster is not null && answer.Cluster == identity.ClusterGuid && answer.ClusterLabel == node.Options.ClusterLabel;
         bool saysRemoved = answer.Refusal?.StartsWith(Handshake.Removed, StringComparison.Ordinal) == true;
 
         // Two survivors that were both recovered have removed each other. Either may hold the only good copy.
-        // The records show that only once this node has committed its recovery.
-        SystemState records = view.State;
-        bool isRival = saysRemoved && identity.Epoch > 0 && records.Members.ContainsKey(identity.RaftId)
-            && (records.Epoch < identity.Epoch || (records.Members.Count == 1 && records.Removed.Contains(answer.Node)));
+        bool isRival = saysRemoved && handshake.StartedAsSurvivor && (handshake.IsRecovering || view.State.Removed.Contains(answer.Node));
         string? message = answer.Refusal is null ? null
             : isRival ? $"Nodes '{node.Options.Name}' and '{answer.Name}' have removed each other, as after a forced recovery of both. "
                 + "Keep one of them. Stop the other, empty its data directory, and add it as a new member."
             : $"Node '{answer.Name}' at {peer.Address} refuses this node: {answer.Refusal}";
         peer.SaysRemoved = saysRemoved && !isRival;
-        peer.IsOfLaterEpoch = isOfThisCluster && answer.Epoch > identity.Epoch;
+        peer.IsOfLaterEpoch = isOfThisCluster && answer.Epoch > identity.Epoch && proof?.Proves(answer.Name) != false;
 
         // A node that has missed a recovery says nothing about this one, which must stay ready.
         peer.Refusal = isOfThisCluster && answer.Epoch < identity.Epoch ? null : message;

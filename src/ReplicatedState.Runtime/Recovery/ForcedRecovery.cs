@@ -87,6 +87,22 @@ public sealed class ForcedRecovery : IDisposable
     /// <summary>The state of the directory, and what <see cref="Carry"/> will change.</summary>
     public RecoveryPlan Plan { get; }
 
+    /// <summary>Whether a node is of a recovered cluster, and its only voter.</summary>
+    internal static bool HasLeftAlone(ILogStore store, NodeIdentity identity)
+    {
+        try
+        {
+            return identity.Epoch > 0
+                && store.ConfigurationAt(GroupId.System, store.Load(GroupId.System).LastIndex, Configuration.Empty)
+                    is { Voters: [var only] }
+                && only == identity.RaftId;
+        }
+        catch (LogReadException)
+        {
+            return false; // the system group reads the same entries at its start, and reports the failure
+        }
+    }
+
     /// <summary>
     /// Locks a node's data directory and reads it. The log store is opened as at a start of the node; nothing else is changed.
     /// </summary>
@@ -242,7 +258,7 @@ public sealed class ForcedRecovery : IDisposable
             stored.Snapshot.Index,
             Math.Min(Math.Max(stored.HardState.Commit, stored.Snapshot.Index), last),
             new LogPosition(last, lastTerm),
-            ConfigurationAt(group, stored, last))
+            _store.ConfigurationAt(group.Id, last, group.FirstConfiguration))
         {
             // A complete log is replayed instead.
             Damage = stored.Snapshot.Index > 0 && stored.Base.Index > 0 ? DamageOf(group.Id, stored) : null,
@@ -260,24 +276,5 @@ public sealed class ForcedRecovery : IDisposable
         {
             return damaged.Message;
         }
-    }
-
-    private Configuration ConfigurationAt(ClusterGroup group, StoredGroup stored, ulong last)
-    {
-        Configuration configuration = stored.LastIndex == 0 ? group.FirstConfiguration : stored.Snapshot.Configuration;
-        var window = new Entry[64];
-        for (ulong next = Math.Max(stored.Base.Index, stored.Snapshot.ConfigIndex) + 1; next <= last;)
-        {
-            int read = _store.Read(group.Id, next, window, 1024 * 1024);
-            for (int i = 0; i < read && window[i].Index <= last; i++)
-            {
-                if (window[i].Kind == EntryKind.Config)
-                    configuration = ConfigurationCodec.Decode(window[i].Payload.Span);
-            }
-
-            next += (ulong)read;
-        }
-
-        return configuration;
     }
 }

@@ -3,10 +3,13 @@ using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Tests.Administration;
 using ReplicatedState.AspNetCore.Tests.Observability;
+using ReplicatedState.AspNetCore.Tests.Security;
 using ReplicatedState.Integration;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Tests.Service;
 
@@ -38,6 +41,16 @@ public sealed class LeaderElectedBackgroundServiceTests
             $"'{expected}'",
             () => Task.FromResult(events.Any(seen => seen.StartsWith(expected, StringComparison.Ordinal))),
             () => string.Join(Environment.NewLine, events));
+    }
+
+    [Fact]
+    public async Task The_leader_of_a_cluster_that_a_recovery_has_replaced_does_not_count_as_one()
+    {
+        await using SecureCluster cluster = await SecureCluster.StartAsync(1, static (_, _) => { });
+        NodeStatus status = cluster.StatusOf(0);
+
+        Assert.True(ClusterReader.LeadershipOf(status, status.Groups[0]).IsLeader);
+        Assert.False(ClusterReader.LeadershipOf(status with { IsSuperseded = true }, status.Groups[0]).IsLeader);
     }
 
     [Fact]

@@ -88,22 +88,57 @@ public sealed class ForcedRecoveryTests
         // A load balancer follows readiness, and the two former members are a majority of their own.
         Assert.Null(survivor.Running.Status.WaitReason);
         Assert.All(cluster.Nodes.Skip(1), static node => Assert.Contains("recovered by force", node.Running!.Status.WaitReason));
+
+        // They take no calls, also while the recovered node restarts.
+        survivor.Kill();
+        foreach (TestNode old in cluster.Nodes.Skip(1))
+        {
+            old.Transport.Diallers.ForEach(static dialler => dialler.OnNotOpened(Lane.Control, "nothing answers"));
+            cluster.RunFor(1_000);
+            TestCall[] calls = [old.Command(Tally.Add("a", 1)), old.Query(Tally.TotalOf("a"), ReadConsistency.Local)];
+            Assert.All(calls, static call => Assert.Contains("recovered by force", call.Message));
+            Assert.Equal(AdministrationStatus.Refused, old.Administer(AdministrationAction.RemoveMember, survivor.Name).Outcome?.Status);
+            Assert.True(old.Running!.Status.IsSuperseded);
+        }
     }
 
     [Fact]
-    public void A_second_recovered_survivor_names_the_mistake_and_serves_when_the_first_stops()
+    public void A_recovery_under_another_cluster_id_leaves_the_other_members_serving()
     {
         TestCluster cluster = TestCluster.Formed(3);
+        TestNode copy = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        TestNode leader = cluster.Leader;
+        copy.Kill();
+        Recover(copy);
+        copy.Options = copy.Options with { ClusterLabel = "practice" };
+        copy.Start();
+        cluster.RunUntil(() => leader.Log.Count("'practice'") > 0);
+        cluster.RunFor(5_000);
+
+        TestCall write = leader.Command(Tally.Add("a", 1));
+
+        cluster.RunUntil(() => write.IsComplete);
+        Assert.Equal(ReplyStatus.Ok, write.Status);
+    }
+
+    [Theory]
+    [InlineData(1UL, 0)]
+    [InlineData(2UL, 0)]
+    [InlineData(3UL, 100)]
+    [InlineData(4UL, 5_000)]
+    public void Two_recovered_survivors_name_the_mistake_and_one_serves_when_the_other_stops(ulong seed, int apartMs)
+    {
+        TestCluster cluster = TestCluster.Formed(3, seed);
         Run(cluster, Tally.Add("a", 1));
         cluster.AssertReplicasBecomeEqual();
         TestNode kept = LeaveOne(cluster, cluster.Nodes[0]), other = cluster.Nodes[1];
         Recover(kept);
         Recover(other);
         other.Start();
-        cluster.RunFor(5_000);
+        cluster.RunFor(apartMs);
         kept.Start();
         cluster.RunFor(5_000);
-        Assert.Contains("removed each other", kept.Running!.Status.WaitReason);
+        Assert.All([kept, other], static node => Assert.Contains("removed each other", node.Running!.Status.WaitReason));
         Assert.Equal(0, kept.Log.Count("Stop it; or empty its data directory"));
 
         other.Kill();
