@@ -134,7 +134,7 @@ internal sealed class Succession(
         StepDown(voter => IsFit(voter, mustTakeEntries: false, nowMs) && !IsUndrained(voter) && _graveLag.HasApplied(voter, applied)),
         reason);
 
-    /// <summary>Transfers leadership to such a voter only if it has applied an index, so that leadership doesn't circle.</summary>
+    /// <summary>Transfers leadership to a fit voter only if it has applied an index, so that leadership doesn't circle.</summary>
     public bool TransferToApplied(ulong index, string reason, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && _graveLag.HasApplied(voter, index)), reason);
 
