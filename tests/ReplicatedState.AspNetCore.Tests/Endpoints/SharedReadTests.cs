@@ -83,7 +83,7 @@ public sealed class SharedReadTests : IAsyncLifetime
             }
         });
 
-        Assert.InRange(least / Queries, 0, 8);
+        Assert.InRange(least, 0, 8 * Queries);
     }
 
     [Fact]

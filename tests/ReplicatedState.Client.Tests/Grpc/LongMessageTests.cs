@@ -11,7 +11,7 @@ namespace ReplicatedState.Client.Tests.Grpc;
 /// <summary>The real gRPC library reads a prepared response through a <see cref="LongMessageHandler"/>.</summary>
 public sealed class LongMessageTests
 {
-    private const int Short = LongMessageReader.ShortBytesMax;
+    private const int Short = 4096;
 
     [Theory]
     [InlineData(1)]

@@ -42,6 +42,24 @@ public sealed class RestTests
         Assert.InRange(During(cluster, node => node.Measuring!.Turns), 3 * Intervals, (3 * Intervals) + ofPeriod);
     }
 
+    [Fact]
+    public void An_interval_of_250_ms_needs_no_further_timer()
+    {
+        var raft = TestCluster.Raft with { HeartbeatIntervalMs = 250, ElectionTimeoutMinMs = 2_000, ElectionTimeoutMaxMs = 4_000 };
+        TestCluster cluster = Start(configure: node =>
+        {
+            node.Options = node.Options with { Raft = raft, Shards = 1 };
+            node.Measuring = new MeasuringScheduler(node.Actors);
+        });
+        cluster.RunFor(250_005);
+        long before = cluster.Nodes.Sum(static node => node.Measuring!.Turns);
+
+        cluster.RunFor(Intervals * 250);
+
+        int besides = 3 * (13 + 1 + (2 * 4)); // checks of the free space, and the shard's turns of a period
+        Assert.InRange(cluster.Nodes.Sum(static node => node.Measuring!.Turns) - before, 3 * Intervals, (3 * Intervals) + besides);
+    }
+
     [Theory]
     [InlineData(12, 2)]
     [InlineData(1, 64)]
