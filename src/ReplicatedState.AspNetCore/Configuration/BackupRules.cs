@@ -9,6 +9,7 @@ internal static class BackupRules
             report.Refuse($"backup.interval: {Duration.Format(backup.Interval)} is less than 1s");
         if (backup.Retention < TimeSpan.Zero)
             report.Refuse("backup.retention must not be negative");
+        ConsensusOptionsValidator.WarnOfShellSyntax("backup.folder", backup.Folder, report);
         if (backup.Interval == TimeSpan.Zero && backup.Folder.Length > 0)
             report.Warn("backup.folder is set, and no backups are taken: set backup.interval");
     }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.EnvironmentVariables;
 
 namespace ReplicatedState.AspNetCore.Configuration;
 
@@ -9,6 +10,12 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// </summary>
 internal static class ConfigurationLayers
 {
+    /// <summary>The origin of the variables <c>CONSENSUS_…</c>.</summary>
+    public const string OwnVariables = "the environment";
+
+    /// <summary>The origin of the variables <c>Consensus__…</c>, which the host reads.</summary>
+    public const string HostVariables = "the host's environment variables";
+
     private static readonly string[] Roots = ["consensus", "extensions:consensus"];
 
     /// <summary>Returns the values of each source. Later lists take precedence over earlier ones.</summary>
@@ -72,7 +79,8 @@ internal static class ConfigurationLayers
     {
         FileConfigurationProvider file => file.Source.Path ?? "a configuration file",
         ConsensusFileProvider file => file.PlaceOf(""),
-        ConsensusEnvironmentProvider => "the environment",
+        ConsensusEnvironmentProvider => OwnVariables,
+        EnvironmentVariablesConfigurationProvider => HostVariables,
         _ => provider.ToString()?.Replace("ConfigurationProvider", "", StringComparison.Ordinal) ?? provider.GetType().Name,
     };
 }

@@ -28,6 +28,8 @@ internal static class ConsensusConfigurationReader
                     report.Refuse(
                         $"'{value.WrittenPath}' is set twice in {value.Origin}, to '{SecretKeys.Show(seen[value.NormalizedPath])}' and "
                         + $"to '{SecretKeys.Show(value)}'");
+                if (effective.TryGetValue(value.NormalizedPath, out ConfiguredValue? earlier))
+                    WarnOfTwoVariables(earlier, value, report);
                 if (KeyName.Normalize(value.Segments[0]) == PeersPath)
                     peers.Add(value);
                 else
@@ -41,7 +43,18 @@ internal static class ConsensusConfigurationReader
         WarnOfOtherStores(effective.Keys, report);
         WarnOfOtherSections(configuration, report);
         WarnOfUnindentedKeys(configuration, report);
+        WarnOfHiddenSecrets(configuration, effective, report);
         return effective.Count > 0 || into.Peers.Count > 0;
+    }
+
+    /// <summary>An image may set the variable that takes precedence, and its operator the other one.</summary>
+    private static void WarnOfTwoVariables(ConfiguredValue earlier, ConfiguredValue later, ConfigurationReport report)
+    {
+        if ((earlier.Origin, later.Origin) is (ConfigurationLayers.HostVariables, ConfigurationLayers.OwnVariables)
+            && earlier.Text != later.Text)
+            report.Warn(
+                $"'{earlier.WrittenPath}': the variable Consensus__… says '{SecretKeys.Show(earlier)}', and is ignored, "
+                + $"because CONSENSUS_… says '{SecretKeys.Show(later)}'");
     }
 
     /// <summary>
@@ -71,6 +84,19 @@ internal static class ConsensusConfigurationReader
             {
                 if (file.TryGet(path, out _) && Keys.TryGetValue(KeyName.NormalizePath(path.Replace(':', '.')), out ConsensusKey? key))
                     report.Warn($"{key.Path} stands outside of the section '{Section}', so the node ignores it (in {file.PlaceOf(path)})");
+            }
+        }
+    }
+
+    private static void WarnOfHiddenSecrets(
+        IConfiguration configuration, Dictionary<string, ConfiguredValue> effective, ConfigurationReport report)
+    {
+        foreach (ConsensusFileProvider file in (configuration as IConfigurationRoot)?.Providers.OfType<ConsensusFileProvider>() ?? [])
+        {
+            foreach ((string key, string path) in file.HiddenByComments)
+            {
+                if (!effective.ContainsKey(key) && SecretKeys.IsSecret(key.Split('.')[^1]))
+                    report.Warn($"{Keys[key].Path} isn't set, because '#' begins a comment: put it in quotes (in {file.PlaceOf(path)})");
             }
         }
     }

@@ -33,6 +33,13 @@ internal static class ConsensusOptionsValidator
     /// <summary>Whether a text is a path of names, with or without slashes around it.</summary>
     public static bool IsPath(string text) => text.Split('/', StringSplitOptions.RemoveEmptyEntries).All(IsName) && !text.Contains("//");
 
+    /// <summary>Warns of a path that was written for a shell. It isn't refused, because a directory of that name may hold data.</summary>
+    public static void WarnOfShellSyntax(string key, string path, ConfigurationReport report)
+    {
+        if (path is ['~' or '$' or '%' or '"' or '\'', ..])
+            report.Warn($"{key}: {path} is used as it is written, below the content root: nothing replaces variables or removes quotes");
+    }
+
     private static void ValidateIdentity(ConsensusOptions options, ConfigurationReport report)
     {
         if (options.NodeId.Length == 0 && options.Peers.Count > 0)
@@ -75,6 +82,8 @@ internal static class ConsensusOptionsValidator
             if (peer.Address.AsSpan().ContainsAny("/; "))
                 report.Refuse(
                     $"peers: the address '{peer.Address}' of '{peer.Id}' must be a host name or an IP address, without a scheme or a path");
+            else if (peer.Address.Contains(':') && (peer.Address.Contains("]:") || !IPAddress.TryParse(peer.Address, out _)))
+                report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' must be a host alone, and its port stands beside it");
             else if (peer.Address.Length == 0 || (IPAddress.TryParse(peer.Address, out IPAddress? address) && IsWildcard(address)))
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' is no address that other nodes can reach");
             if (peer.Port == 0)
@@ -161,6 +170,8 @@ internal static class ConsensusOptionsValidator
             report.Refuse("storage.path is empty");
         if (storage.Path.StartsWith('~'))
             report.Refuse($"storage.path: '{storage.Path}' begins with '~', which only a shell replaces: write the home directory out");
+        else
+            WarnOfShellSyntax("storage.path", storage.Path, report);
         RequireAtLeast("storage.max_batch_size", storage.MaxBatchSize, 1, report);
         RequireBetween("storage.low_space_percent", storage.LowSpacePercent, 0, 25, null, report);
         RequirePositive("storage.max_batch_delay", storage.MaxBatchDelay, report);
@@ -200,6 +211,8 @@ internal static class ConsensusOptionsValidator
     {
         if (address.Length > 0 && address is not "localhost" && !IPAddress.TryParse(address, out _))
             report.Refuse($"{key}: '{address}' is no IP address to listen on; set the name that other nodes use as advertise_addr");
+        else if (address.Contains("]:", StringComparison.Ordinal))
+            report.Warn($"{key}: the port in '{address}' is ignored: set {key.Replace("addr", "port", StringComparison.Ordinal)}");
     }
 
     private static void RequirePositive(string key, TimeSpan value, ConfigurationReport report)

@@ -15,13 +15,14 @@ internal sealed class PeerListReader(ConfigurationReport report)
     private readonly SortedDictionary<int, PeerEntry> _peers = [];
 
     /// <summary>
-    /// Starts the next source. If its list names every peer, it replaces the earlier list. Otherwise, its values change the existing
-    /// entries.
+    /// Starts the next source. If its list names each of its peers, it replaces the earlier list. Otherwise, or if it only has later
+    /// positions, its values change or extend the existing entries. People also number whole lists from 1.
     /// </summary>
     public void Begin(IEnumerable<ConfiguredValue> values)
     {
         ConfiguredValue[] parts = [.. values.Where(static value => value.Segments.Count > 1)];
-        if (parts.Length > 0 && parts.GroupBy(static value => value.Segments[1]).All(static entry => entry.Any(IsName)))
+        ILookup<string, ConfiguredValue> entries = parts.ToLookup(static value => value.Segments[1]);
+        if ((entries.Contains("0") || (entries.Contains("1") && entries.Count > 1)) && entries.All(static entry => entry.Any(IsName)))
             _peers.Clear();
     }
 

@@ -10,5 +10,8 @@ internal static class SecretKeys
     ];
 
     /// <summary>Returns a value for a message: its text, or a placeholder for a secret.</summary>
-    public static string Show(ConfiguredValue value) => Names.Contains(KeyName.Normalize(value.Segments[^1])) ? "(secret)" : value.Text;
+    public static string Show(ConfiguredValue value) => IsSecret(value.Segments[^1]) ? "(secret)" : value.Text;
+
+    /// <summary>Whether the last part of a key names a secret.</summary>
+    public static bool IsSecret(string name) => Names.Contains(KeyName.Normalize(name));
 }

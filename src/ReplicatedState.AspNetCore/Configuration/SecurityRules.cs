@@ -6,15 +6,15 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// <summary>Checks the keys <c>security.*</c> and <c>admin_api.*</c>, also against each other.</summary>
 internal static class SecurityRules
 {
-    private const int SecretLengthMin = 16;
+    public const int SecretLengthMin = 16;
 
     public static void Validate(ConsensusOptions options, ConfigurationReport report)
     {
         ValidateTls(options.Security, report);
         ValidateCallers(options, report);
         SecuritySection security = options.Security;
-        RequireLength("security.cluster_token", security.ClusterToken, report);
-        RequireLength("security.accepted_token", security.AcceptedToken, report);
+        CheckSecret("security.cluster_token", security.ClusterToken, report);
+        CheckSecret("security.accepted_token", security.AcceptedToken, report);
         bool isLocal = options.DiscoversPeers
             ? ConsensusOptionsValidator.IsLoopback(options.BindAddr.Length > 0 ? options.BindAddr : options.AdvertiseAddr)
             : options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address));
@@ -64,10 +64,10 @@ internal static class SecurityRules
     private static void ValidateCallers(ConsensusOptions options, ConfigurationReport report)
     {
         AdminApiSection section = options.AdminApi;
-        RequireLength("admin_api.api_key", section.ApiKey, report);
+        CheckSecret("admin_api.api_key", section.ApiKey, report);
         foreach (UserEntry user in section.Users)
         {
-            RequireLength($"admin_api.users.{user.Name}.api_key", user.ApiKey, report);
+            CheckSecret($"admin_api.users.{user.Name}.api_key", user.ApiKey, report);
             if (CallerAuthentication.RoleNamed(user.Role) == AccessRole.None)
                 report.Refuse(
                     $"admin_api.users.{user.Name}.role: '{user.Role}' is no role: use viewer, operator or admin");
@@ -101,9 +101,13 @@ internal static class SecurityRules
                 + "set security.cluster_token, security.enable_mtls or admin_api.api_key, with the same value on all nodes");
     }
 
-    private static void RequireLength(string key, string secret, ConfigurationReport report)
+    private static void CheckSecret(string key, string secret, ConfigurationReport report)
     {
         if (secret.Length is > 0 and < SecretLengthMin)
             report.Refuse($"{key} has {secret.Length} characters: use at least {SecretLengthMin} random ones");
+        else if (secret is ['$', '{', .., '}'] or ['$', '(', .., ')']
+            || secret.StartsWith("file:", StringComparison.Ordinal)
+            || secret.StartsWith("env:", StringComparison.Ordinal))
+            report.Warn($"{key} looks like a reference, and nothing resolves it: the text itself is the secret, and can be guessed");
     }
 }

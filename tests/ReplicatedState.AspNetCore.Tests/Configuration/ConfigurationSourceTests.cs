@@ -28,6 +28,60 @@ public sealed class ConfigurationSourceTests
     }
 
     [Theory]
+    [InlineData(5, "a b c d e x")]
+    [InlineData(1, "a x c d e")]
+    public void A_later_source_can_append_or_replace_one_peer(int position, string names)
+    {
+        string entry = $"CONSENSUS_PEERS__{position}__";
+        Configured configured = Configured.Json(Five, (entry + "ID", "x"), (entry + "ADDRESS", "h6"), (entry + "PORT", "6"));
+        Assert.Equal(names.Split(' '), configured.Accepted().Options.Peers.Select(static peer => peer.Id));
+    }
+
+    [Fact]
+    public void A_later_list_that_is_numbered_from_1_replaces_the_earlier_one() => Assert.Equal(
+        ["a", "x", "y"],
+        Configured.Json(Five, ("CONSENSUS_PEERS__1", "a=h:1"), ("CONSENSUS_PEERS__2", "x=h:2"), ("CONSENSUS_PEERS__3", "y=h:3"))
+            .Accepted().Options.Peers.Select(static peer => peer.Id));
+
+    [Theory]
+    [InlineData("a=10.0.0.2:7000:7000")]
+    [InlineData("a=fd00::2")]
+    [InlineData("a=[fd00::2]:7000:7000")]
+    public void A_port_in_the_address_of_a_peer_is_refused(string peers) =>
+        Configured.Environment(("CONSENSUS_NODE_ID", "a"), ("CONSENSUS_PEERS", peers)).RefusedWith("must be a host alone");
+
+    [Theory]
+    [InlineData("BIND_ADDR", "[::]:7001", "the port in '[::]:7001' is ignored: set bind_port")]
+    [InlineData("STORAGE_PATH", "$HOME/data", "storage.path: $HOME/data is used as it is written")]
+    [InlineData("STORAGE_PATH", "\"/data\"", "storage.path: \"/data\" is used as it is written")]
+    [InlineData("BACKUP__FOLDER", "~/backups", "backup.folder: ~/backups is used as it is written")]
+    [InlineData("SECURITY__CLUSTER_TOKEN", "file:/run/secrets/token", "security.cluster_token looks like a reference")]
+    [InlineData("SECURITY__CLUSTER_TOKEN", "env:CLUSTER_TOKEN", "security.cluster_token looks like a reference")]
+    [InlineData("SECURITY__ACCEPTED_TOKEN", "${CLUSTER_TOKEN}", "security.accepted_token looks like a reference")]
+    [InlineData("ADMIN_API__API_KEY", "$(ADMIN_API_KEY)", "admin_api.api_key looks like a reference")]
+    public void A_value_that_is_not_used_as_its_author_expects_gets_a_warning(string key, string value, string sentence) =>
+        Assert.Contains(
+            Configured.Environment(("CONSENSUS_" + key, value)).Report.Warnings,
+            warning => warning.Contains(sentence, StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("/image", 1)]
+    [InlineData("/volume", 0)]
+    public void Two_variables_that_disagree_get_a_warning(string own, int warnings)
+    {
+        // The prefix hides the variable from other tests.
+        string prefix = $"T{Guid.NewGuid():N}_";
+        Environment.SetEnvironmentVariable(prefix + "Consensus__Storage__Path", "/volume");
+        Configured configured = Configured.From(new ConfigurationBuilder()
+            .AddEnvironmentVariables(prefix)
+            .Add(new ConsensusEnvironment(new Dictionary<string, string> { ["CONSENSUS_STORAGE__PATH"] = own }))
+            .Build());
+
+        Assert.Equal(own, configured.Options.Storage.Path);
+        Assert.Equal(warnings, configured.Report.Warnings.Count(static warning => warning.Contains("says '/volume', and is ignored")));
+    }
+
+    [Theory]
     [InlineData("n1=h1:7001;n2=h2:7002;n3=h3:7003")]
     [InlineData("n1=h1:7001 n2=h2:7002 n3=h3:7003")]
     public void Peers_not_separated_by_commas_are_refused(string peers) =>

@@ -87,6 +87,47 @@ public sealed class ConsensusFileTests : IDisposable
         Assert.Equal("later", configuration["consensus:cluster_id"]);
     }
 
+    [Theory]
+    [InlineData("security:\n    cluster_token: #Xk3abcdefghijklmn\n", "security.cluster_token isn't set", "node.yaml, line 3")]
+    [InlineData("admin_api.api_key:  #Xk3abcdefghijklmn\r\n  node_id: n1\r\n", "admin_api.api_key isn't set", "node.yaml, line 2")]
+    public void A_secret_that_YAML_reads_as_a_comment_gets_a_warning(string keys, string sentence, string place)
+    {
+        Write("node.yaml", "consensus:\n  " + keys);
+
+        string warning = Assert.Single(Configured.From(Provided("node.yaml", optional: false).Configuration).Report.Warnings);
+
+        Assert.StartsWith(sentence, warning, StringComparison.Ordinal);
+        Assert.Contains(place, warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("security.cluster_token: # set by the environment")]
+    [InlineData("security.cluster_token: #TODO")]
+    [InlineData("cluster_id: #################")]
+    [InlineData("security.cluster_token: #Xk3abcdefghijklmn\n  security: { cluster_token: Yk3abcdefghijklmn }")]
+    public void An_ordinary_comment_gets_no_warning(string keys)
+    {
+        Write("node.yaml", "consensus:\n  " + keys);
+
+        Assert.Empty(Configured.From(Provided("node.yaml", optional: false).Configuration).Accepted().Report.Warnings);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("# rendered\nconsensus:\n")]
+    public void An_emptied_file_changes_nothing(string content)
+    {
+        Write("node.yaml", "consensus: { cluster_id: one }");
+        (ConsensusFileProvider provider, IConfigurationRoot configuration) = Provided("node.yaml", optional: false);
+
+        Write("node.yaml", content);
+        provider.Look();
+        provider.Look();
+
+        Assert.Equal("one", configuration["consensus:cluster_id"]);
+        Assert.StartsWith("node.yaml is empty", provider.Trouble, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_changed_file_is_used_once_it_stays_the_same_and_an_invalid_one_changes_nothing()
     {

@@ -24,8 +24,33 @@ public sealed class YamlFileTests
     [InlineData(
         "consensus:\n  admin_api:\n    users:\n      bob:\n        api_key: !Xk3abcdefghijklmn\n", "line 5: YAML reads '!' and '&'")]
     [InlineData("consensus:\n  peers:\n    - &n1\n", "line 3: YAML reads '!' and '&'")]
+    [InlineData("consensus:\n  node_id: n1\npeers:\n  - { id: n1, address: a, port: 1 }\n", "line 3: 'peers' doesn't stand inside")]
+    [InlineData("consensus:\n  node_id: n1\npeers:\n  - n1=a:1\n", "line 3: 'peers' doesn't stand inside")]
+    [InlineData("consensus:\n  node_id: n1\nPeers: n1=a:1,n2=b:1\n", "line 3: 'Peers' doesn't stand inside")]
+    [InlineData("consensus:\n\u00A0\u00A0node_id: n1\n", "line 2: the line is indented with the character U+00A0")]
+    [InlineData("consensus:\n  node_id: n1\n\u3000bootstrap: never\n", "line 3: the line is indented with the character U+3000")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("  \u00A0cluster_id: c\n")]
+    [InlineData("peers: ['eu=https://eu.example:443']\n")]
+    [InlineData("peers: [shop.example, bank.example]\n")]
+    [InlineData("  peers: n1=a:1\npeers: other=b:2\n")]
+    public void What_only_resembles_a_slip_is_accepted(string rest) =>
+        Assert.Equal("n1", Values($"consensus:\n  node_id: n1\n{rest}").Values["consensus:node_id"]);
+
+    [Theory]
+    [InlineData("test.json", "{ \"consensus\": { \"node_id\": n1,\n \"cluster_token\": \"Xk3abcdefghijklmn\" } }")]
+    [InlineData("test.json", "{ \"consensus\": { \"pre_vote\": flase,\n \"cluster_token\": \"Xk3abcdefghijklmn\" } }")]
+    [InlineData("test.yaml", "consensus:\n  security:\n    cluster_token: *Xk3abcdefghijklmn\n")]
+    public void A_syntax_error_repeats_no_secret(string name, string text)
+    {
+        var refusal = Assert.Throws<InvalidConfigurationException>(
+            () => ConsensusFileSource.Of(name, "/", optional: false).Read(Encoding.UTF8.GetBytes(text)));
+
+        Assert.DoesNotContain("Xk3", refusal.ToString(), StringComparison.Ordinal);
+    }
 
     [Theory]
     [InlineData("system:serviceaccount:shop:billing", "admin_api: { users: { 'NAME': { role: operator } } }")]
@@ -132,7 +157,7 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n\tnode_id: a\n", "line 2: the line is indented with a tab")]
     [InlineData("consensus:\n  node_id: a\n   raft: b\n", "line 3: ")]
     [InlineData("consensus:\n  node_id: 'a\n", "line ")]
-    [InlineData("consensus:\n  raft: *base\n", "line 2: '*base' refers to an anchor '&base'")]
+    [InlineData("consensus:\n  raft: *base\n", "line 2: '*' refers to an anchor, and none of that name")]
     [InlineData("consensus:\n  node_id: a\n---\nconsensus:\n  node_id: b\n", "a second document begins")]
     [InlineData("consensus:\nnode_id: a\nraft:\n  pre_vote: true\n", "line 2: 'node_id' doesn't stand inside the section 'consensus'")]
     [InlineData("- a\n- b\n", "line 1: the file must begin with 'consensus:'")]
@@ -167,7 +192,7 @@ public sealed class YamlFileTests
     [Theory]
     [InlineData("{ \"consensus\": { // why\n \"node_id\": \"n1\", \"raft\": { \"pre_vote\": false, }, } }", null)]
     [InlineData("{ \"consensus\": {\n \"node_id\": \"n1\",\n \"NodeId\": \"n2\" } }", "test.json, line 3: the key 'NodeId' is there twice")]
-    [InlineData("{ \"consensus\": {\n \"node_id\": n1 } }", "test.json, line 2: ")]
+    [InlineData("{ \"consensus\": {\n \"node_id\": n1 } }", "test.json, line 2: write true, false or null, or put the text in quotes")]
     [InlineData("{ \"consensus\": { } } }", "test.json, line 1: ")]
     public void JSON_files_have_the_same_keys_and_messages(string json, string? sentence)
     {

@@ -16,11 +16,15 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
     private byte[]? _used;
     private byte[]? _changed;
     private bool _isChanging;
+    private bool _hadValues;
     private string? _trouble;
     private ITimer? _timer;
 
     /// <summary>Why the file isn't used as it is now; null if it is. Any thread.</summary>
     public string? Trouble => Volatile.Read(ref _trouble);
+
+    /// <inheritdoc cref="SettingValues.HiddenByComments"/>
+    public IReadOnlyDictionary<string, string> HiddenByComments => Volatile.Read(ref _values)?.HiddenByComments ?? [];
 
     /// <summary>The file, and the line of the value with this path.</summary>
     public string PlaceOf(string path) => Volatile.Read(ref _values)?.PlaceOf(path) ?? source.Name;
@@ -116,6 +120,11 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
     {
         _used = content;
         SettingValues values = content is null ? new SettingValues(source.Name, null) : source.Read(content);
+
+        // A redirection or a failed template leaves an empty file, which must not reset the node's settings.
+        if (content is not null && values.Values.Count == 0 && _hadValues)
+            throw new InvalidConfigurationException($"{source.Name} is empty. If it is meant to be, give it any key");
+        _hadValues = values.Values.Count > 0;
         Volatile.Write(ref _values, values);
         Data = values.Values;
         _trouble = null;

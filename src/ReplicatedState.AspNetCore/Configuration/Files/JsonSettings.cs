@@ -22,6 +22,11 @@ internal static class JsonSettings
             reader.Read(); // refuses what follows
             return content;
         }
+        catch (JsonException error) when (error.Message.Contains("JSON literal", StringComparison.Ordinal))
+        {
+            // This exception quotes the rest of the file, secrets included.
+            throw ConfigurationText.Mistake(file, (int)(error.LineNumber ?? 0) + 1, "write true, false or null, or put the text in quotes");
+        }
         catch (JsonException error)
         {
             // The exception counts lines from 0, and repeats them in its message.

@@ -11,6 +11,9 @@ internal sealed record SettingText(int Line, string? Text) : SettingNode(Line)
 {
     /// <summary>Whether YAML took a part of the value for a tag, or all of it for an anchor, so that the text lacks it.</summary>
     public bool IsMisread { get; init; }
+
+    /// <summary>Whether the value is missing because YAML took what looks like a secret for a comment.</summary>
+    public bool IsHiddenByComment { get; init; }
 }
 
 /// <summary>A list.</summary>

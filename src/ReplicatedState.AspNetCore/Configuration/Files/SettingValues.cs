@@ -44,6 +44,9 @@ internal sealed class SettingValues
     /// <summary>The values.</summary>
     public Dictionary<string, string?> Values { get; } = new(StringComparer.OrdinalIgnoreCase);
 
+    /// <summary>The paths of the node's keys whose value YAML may have taken for a comment, by their normalized names.</summary>
+    public Dictionary<string, string> HiddenByComments { get; } = [];
+
     /// <summary>The file, and the line of the value with this path if there is one.</summary>
     public string PlaceOf(string path) =>
         _lines.TryGetValue(path, out int line) ? string.Create(CultureInfo.InvariantCulture, $"{_file}, line {line}") : _file;
@@ -65,7 +68,29 @@ internal sealed class SettingValues
         // Beside the node's section nothing would read these. Names such as 'storage' may be the application's, and get a warning.
         if (top.Entries.FirstOrDefault(static entry => OnlyOurs.Contains(KeyName.Normalize(entry.Key)) && HasKeyOf(entry)) is { } lost)
             throw Outside(lost);
+        // Without its peers, each node would found a cluster of its own.
+        if (top.Entries.FirstOrDefault(IsPeerList) is { } peers
+            && top.Entries.Any(static entry =>
+                KeyName.Normalize(entry.Key) == "consensus" && entry.Value is SettingMap section && !Has(section, "peers")))
+            throw Outside(peers);
     }
+
+    private static bool IsPeerList(SettingEntry entry) => KeyName.Normalize(entry.Key) == "peers" && entry.Value switch
+    {
+        SettingList { Items: [SettingMap first, ..] } => Has(first, "id") && Has(first, "address") && Has(first, "port"),
+        SettingList { Items: [SettingText first, ..] } => IsPeer(first),
+        SettingText line => IsPeer(line),
+        _ => false,
+    };
+
+    private static bool IsPeer(SettingText value) =>
+        value.Text?.Split(',')[0].Split('=') is [_, var address]
+        && !address.Contains('/')
+        && address.Split(':') is [_, .., var port]
+        && ushort.TryParse(port, CultureInfo.InvariantCulture, out _);
+
+    private static bool Has(SettingMap map, string key) =>
+        map.Entries.Concat(map.Defaults).Any(entry => KeyName.Normalize(entry.Key) == key);
 
     private InvalidConfigurationException Outside(SettingEntry entry) => Mistake(
         entry.Line, $"'{entry.Key}' doesn't stand inside the section 'consensus': indent it, below a line 'consensus:'");
@@ -89,6 +114,10 @@ internal sealed class SettingValues
             // The text may be a secret, so the message doesn't quote it.
             case SettingText { IsMisread: true } when IsSection(path.Split(':')[0]) && Keys.Contains(KeyOf(path).Split('.')[0]):
                 throw Mistake(node.Line, "YAML reads '!' and '&' as a tag or an anchor: remove that, or put the whole value in quotes");
+            case SettingText { IsHiddenByComment: true } when IsSection(path.Split(':')[0]) && Paths.Contains(KeyOf(path)):
+                HiddenByComments[KeyOf(path)] = path;
+                _lines[path] = node.Line;
+                break;
             case SettingText { Text: { } text }:
                 Values[path] = Expand(text, node.Line);
                 if (KeyName.Normalize(path).EndsWith("securityclustertoken", StringComparison.Ordinal)

@@ -11,12 +11,13 @@ internal sealed class YamlSettings
     private const int DepthMax = 32;
     private readonly string _file;
     private readonly string _text;
+    private readonly string[] _lines;
     private readonly Parser _parser;
     private readonly Dictionary<string, SettingNode> _anchors = new(StringComparer.Ordinal);
 
     private YamlSettings(string file, string text)
     {
-        (_file, _text) = (file, text);
+        (_file, _text, _lines) = (file, text, text.TrimEnd().Split('\n'));
         _parser = new Parser(new StringReader(text));
     }
 
@@ -66,9 +67,11 @@ internal sealed class YamlSettings
         int line = (int)start.Start.Line;
         if (depth > DepthMax)
             throw Mistake(line, $"the keys are nested more than {DepthMax} levels deep");
+
+        // The name may be a secret that begins with '*', so the message doesn't quote it.
         if (start is AnchorAlias alias)
             return _anchors.GetValueOrDefault(alias.Value.Value)
-                ?? throw Mistake(line, $"'*{alias.Value.Value}' refers to an anchor '&{alias.Value.Value}', and none ends above this line");
+                ?? throw Mistake(line, "'*' refers to an anchor, and none of that name ends above this line: put a text in quotes");
         SettingNode node = start switch
         {
             Scalar scalar => new SettingText(line, IsOpen(scalar) ? null : scalar.Value) { IsMisread = IsMisread(scalar) },
@@ -98,8 +101,12 @@ internal sealed class YamlSettings
             int keyLine = (int)_parser.Current!.Start.Line;
             if (_parser.Current is not Scalar key)
                 throw Mistake(keyLine, "a key must be a single word");
+            if (key is { Style: ScalarStyle.Plain, Start.Column: 1, Value: [var first, ..] } && char.IsWhiteSpace(first))
+                throw Mistake(keyLine, $"the line is indented with the character U+{(int)first:X4}: YAML needs plain spaces");
             Next();
             SettingNode value = ReadNode(depth + 1);
+            if (value is SettingText { Text: null } open && EndsWithLongComment(keyLine))
+                value = open with { IsHiddenByComment = true };
             if (key is { Value: "<<", Style: ScalarStyle.Plain })
                 defaults.AddRange(MapsOf(value, keyLine).SelectMany(static map => map.Entries.Concat(map.Defaults)));
             else
@@ -108,6 +115,11 @@ internal sealed class YamlSettings
 
         return new SettingMap(line, entries, [.. defaults.DistinctBy(static entry => entry.Key, StringComparer.OrdinalIgnoreCase)]);
     }
+
+    /// <summary>Whether the last word of a line begins with '#', follows the colon, and is as long as a secret.</summary>
+    private bool EndsWithLongComment(int line) =>
+        _lines.ElementAtOrDefault(line - 1)?.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+            is [.., [.., ':'], ['#', ..] and { Length: >= SecurityRules.SecretLengthMin }];
 
     private IEnumerable<SettingMap> MapsOf(SettingNode merged, int line) => merged switch
     {
@@ -135,20 +147,19 @@ internal sealed class YamlSettings
     /// <summary>The parser's message with its line, or a clearer one for the most frequent mistakes.</summary>
     private InvalidConfigurationException Explain(YamlException error)
     {
-        string[] lines = _text.TrimEnd().Split('\n');
-        int first = Math.Clamp((int)error.Start.Line, 1, lines.Length);
+        int first = Math.Clamp((int)error.Start.Line, 1, _lines.Length);
 
         // The parser reports a tab at the end of what came before it, or without a place.
-        int last = error.Message.Contains("tab", StringComparison.OrdinalIgnoreCase) ? lines.Length : (int)error.End.Line + 1;
-        for (int line = first; line <= Math.Min(lines.Length, last); line++)
+        int last = error.Message.Contains("tab", StringComparison.OrdinalIgnoreCase) ? _lines.Length : (int)error.End.Line + 1;
+        for (int line = first; line <= Math.Min(_lines.Length, last); line++)
         {
-            string text = lines[line - 1];
+            string text = _lines[line - 1];
             if (text[..^text.TrimStart().Length].Contains('\t', StringComparison.Ordinal))
                 return Mistake(line, "the line is indented with a tab: YAML needs spaces");
         }
 
         string cause = error.Message.Trim().TrimEnd('.');
-        string advice = lines[first - 1].Contains("${", StringComparison.Ordinal)
+        string advice = _lines[first - 1].Contains("${", StringComparison.Ordinal)
             ? "put a text with '${' in quotes where it stands inside [ ] or { }"
             : "check the indentation, the colons and the quotes here and in the lines above";
         return ConfigurationText.Mistake(_file, first, $"{cause}: {advice}", error);
