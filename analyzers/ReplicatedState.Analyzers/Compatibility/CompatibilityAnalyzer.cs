@@ -82,7 +82,7 @@ public sealed class CompatibilityAnalyzer : DiagnosticAnalyzer
         {
             if (FindBreak(entry) is not { } found)
             {
-                if (files.Find(entry)?.Line != entry.Line)
+                if (files.Find(entry)?.Covers(entry) != true)
                     unwritten.Add((entry, symbol));
                 continue;
             }

@@ -91,10 +91,15 @@ internal static class CompatibilityRules
         "The versions of {0} changed: {1}; logs, snapshots and older binaries have the released ones, so undo it",
         DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor MigrationsChanged = Create(
+        "RSM3015",
+        "Released versions must keep their migrations",
+        "Nodes could not replay the log of {0} as it was released: {1}");
+
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
     [
         NotInContract, Removed, Reused, ArgumentsChanged, KindChanged, NameChanged, KeyMoved, EnumRenumbered, StateRetyped, ShapeChanged,
-        InvalidLine, NeedsVersion, MachineMissing, VersionChanged,
+        InvalidLine, NeedsVersion, MachineMissing, VersionChanged, MigrationsChanged,
     ];
 
     private const string Category = "ReplicatedState.Compatibility";

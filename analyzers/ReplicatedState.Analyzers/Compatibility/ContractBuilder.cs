@@ -16,7 +16,7 @@ internal static class ContractBuilder
         MachineModel machine, INamedTypeSymbol symbol, Compilation compilation)
     {
         var entries = new List<(ContractEntry, ISymbol)>();
-        Add($"machine {machine.Version}", symbol);
+        Add($"machine {DescribeVersions(machine)}", symbol);
         foreach (CallModel call in machine.Commands)
             Add($"command {Describe(call)}", FindMember(symbol, call.Method, call.Name, KnownNames.CommandAttribute));
         foreach (CallModel call in machine.Queries)
@@ -64,6 +64,15 @@ internal static class ContractBuilder
         return new HashSet<string>(
             TypeGraph.Reached(machine.Types, declared).Select(index => WithoutGlobal(machine.Types[index].TypeName)),
             StringComparer.Ordinal);
+    }
+
+    private static string DescribeVersions(MachineModel machine)
+    {
+        if (machine.Version == 1)
+            return "1";
+        string migrations = string.Join(
+            ", ", machine.Migrations.Select(static migration => migration.Version).Where(version => version > machine.OldestVersion));
+        return $"{machine.Version} oldest {machine.OldestVersion}{(migrations.Length == 0 ? "" : $" migrates to {migrations}")}";
     }
 
     private static string Describe(CallModel call)

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using Microsoft.CodeAnalysis;
 
@@ -14,6 +16,8 @@ internal static class ContractComparison
             return new ContractBreak(CompatibilityRules.KindChanged, released.Described);
         if (now.Name != released.Name)
             return new ContractBreak(CompatibilityRules.NameChanged, released.Name, released.Name);
+        if (now.Kind == ContractKind.Machine)
+            return MigrationChange(now, released) is { } changed ? new ContractBreak(CompatibilityRules.MigrationsChanged, changed) : null;
         string? added = null;
         string? change = now.Kind switch
         {
@@ -54,7 +58,7 @@ internal static class ContractComparison
         if (after.Length < before.Length)
             return $"it lacks {before.Length - after.Length} of its {before.Length} released parameters";
         if (before.Any(old => after.Any(parameter =>
-            parameter.Name == old.Name && System.Array.IndexOf(after, parameter) != System.Array.IndexOf(before, old))))
+            parameter.Name == old.Name && Array.IndexOf(after, parameter) != Array.IndexOf(before, old))))
             return "its parameters are in another order";
         for (int i = 0; i < before.Length; i++)
         {
@@ -76,6 +80,27 @@ internal static class ContractComparison
         }
 
         return now.Type == released.Type ? null : $"its result was of type {released.Type}";
+    }
+
+    /// <summary>A change of how a replica gets from one released version to the next, or null.</summary>
+    private static string? MigrationChange(ContractEntry now, ContractEntry released)
+    {
+        int oldest = now.Oldest ?? 1;
+        if (oldest > released.Since)
+            return $"OldestVersion is above the released version {released.Since}, so no node could use its data; release {oldest} first";
+        if (released.Oldest is not { } before)
+            return null;
+        if (oldest < before)
+            return $"OldestVersion was {before}, and older versions may have lost their code; restore it";
+        if (Migrations(released).Except(Migrations(now)).Max() is { } deleted)
+            return $"the migration to version {deleted} is missing; restore it, or set OldestVersion = {deleted}";
+        return Migrations(now).Except(Migrations(released)).Min() is { } added
+            ? $"version {added} was released without a migration; raise Version, and migrate to that one"
+            : null;
+
+        IEnumerable<int?> Migrations(ContractEntry machine) => machine.Parts
+            .Select(static part => (int?)int.Parse(part, CultureInfo.InvariantCulture))
+            .Where(version => version > oldest && version <= Math.Min(released.Since, now.Since));
     }
 
     /// <summary>A change of what a released version contains, or null. Queries aren't logged, so their versions may change.</summary>
@@ -141,10 +166,10 @@ internal static class ContractComparison
         public static Parameter Parse(string part)
         {
             int since = 0;
-            int mark = part.LastIndexOf(" since ", System.StringComparison.Ordinal);
+            int mark = part.LastIndexOf(" since ", StringComparison.Ordinal);
             if (mark >= 0 && int.TryParse(part.Substring(mark + 7), out since))
                 part = part.Substring(0, mark);
-            int equals = part.IndexOf(" = ", System.StringComparison.Ordinal);
+            int equals = part.IndexOf(" = ", StringComparison.Ordinal);
             string value = equals < 0 ? "" : part.Substring(equals + 3);
             string declaration = equals < 0 ? part : part.Substring(0, equals);
             int space = declaration.LastIndexOf(' ');

@@ -9,7 +9,7 @@ namespace ReplicatedState.Analyzers.Compatibility;
 /// <summary>The grammar of contract lines.</summary>
 /// <remarks>
 /// <code>
-/// bank: machine 2
+/// bank: machine 3 oldest 1 migrates to 2, 3
 /// bank: command 0x8F3A21B0 Open(string owner, long deposit = 0 since 2) -> Account
 /// bank: query 7 Balance(string owner) -> long
 /// bank: event 0x5D17C0A2 Opened: Demo.Opened
@@ -27,7 +27,8 @@ internal static class ContractLine
     private const string Id = @"(?<key>0x[0-9A-F]{8}|\d+)";
     private static readonly Regex Frame = new(
         @"^(?<machine>.+?): (?<kind>machine|command|query|event|state|enum|object|union) (?<rest>.+)$", RegexOptions.CultureInvariant);
-    private static readonly Regex Machine = new(@"^(?<since>\d{1,9})$", RegexOptions.CultureInvariant);
+    private static readonly Regex Machine = new(
+        @"^(?<since>\d{1,9})( oldest (?<oldest>\d{1,9})( migrates to (?<parts>\d{1,9}(, \d{1,9})*))?)?$", RegexOptions.CultureInvariant);
     private static readonly Regex Call = new(
         $@"^{Id} (?<name>[^(]+)\((?<parts>.*)\) -> (?<type>.+?)( since (?<since>\d{{1,9}}))?$", RegexOptions.CultureInvariant);
     private static readonly Regex State = new(
@@ -68,7 +69,10 @@ internal static class ContractLine
             Split(match.Groups["parts"].Value).ToEquatableArray(),
             match.Groups["type"].Value,
             Version(match.Groups["since"]) ?? 1,
-            Version(match.Groups["until"]));
+            Version(match.Groups["until"]))
+        {
+            Oldest = Version(match.Groups["oldest"]),
+        };
     }
 
     private static int? Version(Group written) => written.Success ? int.Parse(written.Value, CultureInfo.InvariantCulture) : null;

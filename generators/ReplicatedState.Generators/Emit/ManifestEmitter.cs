@@ -38,6 +38,8 @@ internal static class ManifestEmitter
             EmitShapes(code, new EncodingShapes(machine));
             if (machine.ConcurrentQueries)
                 code.Line("    ConcurrentQueries = true,");
+            if (machine.OldestVersion > 1)
+                code.Line($"    OldestVersion = {machine.OldestVersion},");
             code.Line("};");
 
             code.BeginContractMember();

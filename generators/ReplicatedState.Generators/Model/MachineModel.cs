@@ -39,5 +39,8 @@ internal sealed record MachineModel(
     /// <summary>Whether the attribute allows queries to run at the same time.</summary>
     public bool ConcurrentQueries { get; init; }
 
+    /// <summary>The oldest version that the source can run.</summary>
+    public int OldestVersion { get; init; } = 1;
+
     public string HintName => (Namespace.Length == 0 ? ClassName : $"{Namespace}.{ClassName}").Replace("@", "");
 }

@@ -18,7 +18,8 @@ internal static class MachineParser
             return null;
         string name = attribute.ConstructorArguments.Length == 1 ? attribute.ConstructorArguments[0].Value as string ?? "" : "";
         int version = attribute.Named("Version", 1);
-        CheckAttribute(attribute, name, version, defects);
+        int oldestVersion = attribute.Named("OldestVersion", 1);
+        CheckAttribute(attribute, name, version, oldestVersion, defects);
         version = System.Math.Max(version, 1);
         if (!CheckShape(machine, defects))
             return null; // its members don't matter then
@@ -56,16 +57,19 @@ internal static class MachineParser
         {
             CustomWarnings = Parsing.CustomWarnings.Of(machine),
             ConcurrentQueries = attribute.Named("ConcurrentQueries", false),
+            OldestVersion = oldestVersion,
         };
         return model with { SchemaHash = MemberIdentity.SchemaHash(Describe(model)) };
     }
 
-    private static void CheckAttribute(AttributeData attribute, string name, int version, DefectList defects)
+    private static void CheckAttribute(AttributeData attribute, string name, int version, int oldestVersion, DefectList defects)
     {
         if (string.IsNullOrWhiteSpace(name))
             defects.Add(DefectKind.InvalidName, attribute.FirstLocation(), "the name must not be empty");
         if (version < 1)
             defects.Add(DefectKind.InvalidName, attribute.FirstLocation(), "Version must be 1 or more");
+        else if (oldestVersion < 1 || oldestVersion > version)
+            defects.Add(DefectKind.InvalidName, attribute.FirstLocation(), "OldestVersion must be 1 or more, and at most Version");
     }
 
     private static bool CheckShape(INamedTypeSymbol machine, DefectList defects)

@@ -13,6 +13,12 @@ public sealed class ReplicatedStateMachineAttribute(string name) : Attribute
     public int Version { get; set; } = 1;
 
     /// <summary>
+    /// The oldest version that this source can still run, from 1 to <see cref="Version"/>. The default is 1. Raise it before you delete the
+    /// migration to that version. A node whose data is older then takes the state from another node, instead of replaying its log.
+    /// </summary>
+    public int OldestVersion { get; set; } = 1;
+
+    /// <summary>
     /// Whether queries may run beside each other and beside a snapshot, so that reads can use several cores. They never run beside a
     /// command. Whatever they change, such as a <see cref="TransientAttribute"/> cache, must be safe for that. The default is false.
     /// </summary>

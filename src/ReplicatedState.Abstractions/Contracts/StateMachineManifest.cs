@@ -35,6 +35,9 @@ public sealed record StateMachineManifest(
 
     /// <summary>Whether queries may run at the same time. It concerns only this process, so no hash includes it.</summary>
     public bool ConcurrentQueries { get; init; }
+
+    /// <summary>The oldest machine version that this binary can run. It concerns only this process, so no hash includes it.</summary>
+    public int OldestVersion { get; init; } = 1;
 }
 
 /// <summary>One command, query, event or state member of a machine.</summary>

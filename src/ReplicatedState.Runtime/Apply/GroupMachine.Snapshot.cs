@@ -55,7 +55,7 @@ public sealed partial class GroupMachine
     /// for the group and to store its log.
     /// </summary>
     /// <exception cref="InvalidSnapshotException">
-    /// The snapshot is damaged, of another machine, or of a machine whose ids had other names.
+    /// The snapshot is damaged, of another machine, of a version that this binary has dropped, or of a machine whose ids had other names.
     /// </exception>
     public void ReadSnapshot(in ReadOnlySequence<byte> from)
     {
@@ -116,6 +116,9 @@ public sealed partial class GroupMachine
         UInt128 applyHash = ScalarFormat.ReadUInt128(ref reader);
         EffectiveVersion version = EffectiveVersion.Decode(reader.ReadInt32());
         Require(version.Machine >= 1, $"its machine version is {version.Machine}");
+        Require(
+            version.Machine >= manifest.OldestVersion,
+            $"it is of machine version {version.Machine}, and this binary's OldestVersion is {manifest.OldestVersion}");
         CallHistory history = CallHistory.Read(ref reader, _secret, logTimeMs);
         var effects = new CommandEffects(_definition, _definition.Create())
         {

@@ -137,6 +137,13 @@ public sealed partial class GroupMachine
     {
         if (HaltReason is not null)
             return false;
+
+        // Not in the constructor: a new machine may still read a snapshot of a later version.
+        if (AppliedIndex == 0 && MachineVersion < _definition.Manifest.OldestVersion)
+            return Halt(
+                entry.Index,
+                $"its log begins at machine version {MachineVersion}, and this binary's OldestVersion is "
+                + $"{_definition.Manifest.OldestVersion}; begin with a snapshot of that version");
         Invariant.Holds(
             ReferenceEquals(CultureInfo.CurrentCulture, CultureInfo.InvariantCulture), "commands run with the invariant culture");
         Invariant.Holds(entry.Index == AppliedIndex + 1, "entries are applied in order, without a gap, once");

@@ -17,6 +17,9 @@ internal sealed class MachineSource(
     /// <summary>The executed commands. They are kept here, because a snapshot replaces the machine.</summary>
     public CommandCounts Counts { get; } = new(definition.Manifest.Commands);
 
+    /// <summary>Whether this binary still runs the version that the group began with, so that it can apply the log from entry 1.</summary>
+    public bool CanReplayWholeLog => genesis.MachineVersion >= Manifest.OldestVersion;
+
     /// <summary>A machine before entry 1.</summary>
     public GroupMachine New() => new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts };
 }

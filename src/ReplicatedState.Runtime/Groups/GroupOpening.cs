@@ -50,8 +50,10 @@ internal static class GroupOpening
         parts.Encoding.Begin();
         if (snapshot.Index > 0)
             parts.Installation.Open(snapshot);
-        else if (parts.Machines is not null)
+        else if (parts.Machines is { CanReplayWholeLog: true })
             parts.Machine.Fill(parts.Machines.New());
+        else if (parts.Machines is not null)
+            parts.Installation.OpenWithoutState();
         replica.Publish();
     }
 

@@ -122,6 +122,9 @@ internal sealed partial class NodeLog(ILogger logger)
         + "which is still there: {Flaw}")]
     public partial void ReplaysWholeLog(GroupId group, string groupName, ulong index, string flaw);
 
+    [LoggerMessage(37, LogLevel.Warning, "{Sentence}")]
+    public partial void WaitsForState(string sentence);
+
     [LoggerMessage(26, LogLevel.Error, "{Sentence}")]
     public partial void EncodingDiffers(string sentence);
 

@@ -102,6 +102,8 @@ public sealed class GoldenFiles<TMachine>
     {
         if (file.Version > _definition.Manifest.Version)
             return $"it is of version {file.Version}, and this build has version {_definition.Manifest.Version}";
+        if (file.Version < _definition.Manifest.OldestVersion)
+            return $"it is of version {file.Version}, and this build's OldestVersion is {_definition.Manifest.OldestVersion}; delete it";
         if (file.Level > BehaviorLevels.Newest)
             return $"it is of behaviour level {file.Level}, and this release of ReplicatedState knows level {BehaviorLevels.Newest}";
         using InvariantCultureScope culture = InvariantCultureScope.Enter();

@@ -62,7 +62,7 @@ public sealed class WriteContractFixTests
     }
 
     [Theory]
-    [InlineData("RSM3001", "Add", "shop: machine 2\n")]
+    [InlineData("RSM3001", "Add", "shop: machine 2 oldest 1\n")]
     [InlineData("RSM3002", "Retire", "*RETIRED* shop: command 5 Old\n")]
     public async Task Fixing_all_either_adds_or_retires(string id, string title, string expected)
     {

@@ -30,7 +30,7 @@ public sealed class CompatibilityAnalyzerTests
         shop: command 9 Sell(string name, long price) -> int
         shop: enum Color { Red = 0, Green = 1 }
         shop: event 4 Sold: Item since 2
-        shop: machine 2
+        shop: machine 2 oldest 1
         shop: object Item { string Name, Color Color }
         shop: object Report { int Count }
         shop: query 0xCFC6D687 Count(string name) -> Report
@@ -261,9 +261,51 @@ public sealed class CompatibilityAnalyzerTests
             diagnostic.Id == "RSM3013" && diagnostic.GetMessage(null).Contains("'shop'", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData("2 oldest 1 migrates to 2", "Version = 2", "", "to version 2 is missing; restore it, or set OldestVersion = 2")]
+    [InlineData("3 oldest 1 migrates to 2, 3", "Version = 4, OldestVersion = 2", "4", "the migration to version 3 is missing")]
+    [InlineData("2 oldest 1", "Version = 3", "2", "version 2 was released without a migration")]
+    [InlineData("2 oldest 2", "Version = 2", "", "OldestVersion was 2")]
+    [InlineData("1", "Version = 2, OldestVersion = 2", "", "OldestVersion is above the released version 1")]
+    public async Task A_change_of_released_migrations_is_reported(string released, string versions, string migrations, string why)
+    {
+        Diagnostic found = Assert.Single(await FindAsync(Migrating(versions, migrations), Released(released), null));
+
+        Assert.Equal("RSM3015", found.Id);
+        Assert.Contains(why, found.GetMessage(null), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("1", "Version = 2", "2", "2 oldest 1 migrates to 2")]
+    [InlineData("2", "Version = 3", "23", "3 oldest 1 migrates to 2, 3")]
+    [InlineData("2", "Version = 2, OldestVersion = 2", "", "2 oldest 2")]
+    [InlineData("3 oldest 1 migrates to 2, 3", "Version = 3, OldestVersion = 2", "3", "3 oldest 2 migrates to 3")]
+    [InlineData("3 oldest 1 migrates to 2, 3", "Version = 3, OldestVersion = 2", "23", "3 oldest 2 migrates to 3")]
+    public async Task A_new_migration_or_oldest_version_needs_its_line(string released, string versions, string migrations, string line)
+    {
+        Diagnostic found = Assert.Single(await FindAsync(Migrating(versions, migrations), Released(released), null));
+
+        Assert.Equal(("RSM3001", $"shop: machine {line}"), (found.Id, found.Properties["Line"]));
+        Assert.Empty(await FindAsync(Migrating(versions, migrations), Released(released), $"shop: machine {line}"));
+    }
+
+    [Fact]
+    public async Task A_line_with_only_the_version_stays_valid()
+    {
+        Assert.Empty(await FindAsync(Migrating("Version = 2", "2"), Released("2"), null));
+        Assert.Empty(await FindAsync(Migrating("Version = 2", "2"), Released("1"), "shop: machine 2"));
+    }
+
     /// <summary>The contract of a source, as the fix writes it.</summary>
     internal static async Task<string> WrittenAsync(string source) =>
         string.Join('\n', (await FindAsync(source, "", null)).Select(static diagnostic => diagnostic.Properties["Line"]));
+
+    private static string Released(string versions) => $"shop: machine {versions}\nshop: command 1 Do() -> void";
+
+    /// <summary>A machine with a migration to each version in <paramref name="digits"/>.</summary>
+    private static string Migrating(string versions, string digits) =>
+        $"[ReplicatedStateMachine(\"shop\", {versions})] public sealed partial class Shop {{ [Command(Id = 1)] public void Do() {{ }} "
+        + $"{string.Concat(digits.Select(static to => $"[Migrate({to} - 1, {to})] private void To{to}() {{ }}"))} }}";
 
     private static async Task<string[]> ChangeAsync(string before, string after, bool shipped = true)
     {

@@ -63,6 +63,8 @@ public sealed class MachineShapeAnalyzerTests
     [Theory]
     [InlineData("⟦ReplicatedStateMachine(\"\")⟧", "the name must not be empty")]
     [InlineData("⟦ReplicatedStateMachine(\"shop\", Version = 0)⟧", "Version must be 1 or more")]
+    [InlineData("⟦ReplicatedStateMachine(\"shop\", OldestVersion = 0)⟧", "OldestVersion must be 1 or more, and at most Version")]
+    [InlineData("⟦ReplicatedStateMachine(\"shop\", OldestVersion = 2)⟧", "OldestVersion must be 1 or more, and at most Version")]
     public Task RSM0004_a_machine_has_a_name_and_a_version(string attribute, string why) => ReportsAsync(
         "RSM0004",
         $"The [ReplicatedStateMachine] attribute is not valid: {why}",

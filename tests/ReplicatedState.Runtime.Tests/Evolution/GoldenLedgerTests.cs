@@ -34,6 +34,14 @@ public sealed class GoldenLedgerTests
         Assert.Equal(3, GoldenFiles.Of<Third.Ledger>(Folder()).AssertUnderstood().Count);
 
     [Fact]
+    public void A_file_of_a_dropped_version_fails_the_check()
+    {
+        Assert.Single(GoldenFiles.Of<Pruned.Ledger>(Path.Combine(Folder(), "v2")).AssertUnderstood());
+        var error = Assert.Throws<GoldenFileException>(() => GoldenFiles.Of<Pruned.Ledger>(Folder()).AssertUnderstood());
+        Assert.Contains("it is of version 1, and this build's OldestVersion is 2", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_lost_state_member_fails_the_check()
     {
         var error =

@@ -43,11 +43,12 @@ internal sealed class LedgerReplica
     public string Describe()
     {
         var body = new ArrayBufferWriter<byte>();
-        byte[] query = Call("Describe", 0, static (ref MessagePackWriter _) => { });
-        Assert.Equal(ReplyStatus.Ok, Machine.Query(new ReadOnlySequence<byte>(query), body, out _, out _));
+        Assert.Equal(ReplyStatus.Ok, Machine.Query(new ReadOnlySequence<byte>(DescribeCall()), body, out _, out _));
         var reader = new MessagePackReader(body.WrittenMemory);
         return reader.ReadString()!;
     }
+
+    public static byte[] DescribeCall() => Call("Describe", 0, static (ref MessagePackWriter _) => { });
 
     public static byte[] BookCall(string account, int cents, params string[] notes) =>
         Call("Book", 2 + notes.Length, (ref MessagePackWriter writer) =>

@@ -122,6 +122,32 @@ namespace ReplicatedState.Runtime.Tests.Evolution.Third
     }
 }
 
+namespace ReplicatedState.Runtime.Tests.Evolution.Pruned
+{
+    /// <summary>Version 2 without its migration, and without the code of version 1.</summary>
+    [ReplicatedStateMachine("ledger", Version = 2, OldestVersion = 2)]
+    public sealed partial class Ledger
+    {
+        [State(Until = 2)] private SortedDictionary<string, int> _cents = new(StringComparer.Ordinal);
+        [State(Since = 2)] private readonly Dictionary<string, decimal> _amounts = [];
+        [State(Since = 2)] private readonly List<string> _notes = [];
+
+        [Command]
+        public int Book(string account, int cents, [Since(2)] string? note = null)
+        {
+            if (note is not null)
+                _notes.Add(note);
+            return (int)((_amounts[account] = _amounts.GetValueOrDefault(account) + (cents / 100m)) * 100);
+        }
+
+        [Command(Retired = true)]
+        public void Clear() => _amounts.Clear();
+
+        [Query]
+        public string Describe() => $"{string.Join(' ', _cents)} | {string.Join(' ', _amounts)} | {string.Join(' ', _notes)}";
+    }
+}
+
 namespace ReplicatedState.Runtime.Tests.Evolution.Careless
 {
     /// <summary>Version 1 with its only member renamed, without keeping the old identity.</summary>

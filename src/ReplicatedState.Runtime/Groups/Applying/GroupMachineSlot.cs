@@ -64,7 +64,7 @@ internal sealed partial class GroupMachineSlot
     /// <summary>Why the machine has halted or is missing; null while it can apply, even if its state may be wrong.</summary>
     public string? OwnHaltReason => Missing ?? (Machine is { } machine ? machine.HaltReason : _seen.HaltReason);
 
-    /// <summary>Why the state could not be read from its snapshot; null if it could, or has been replaced.</summary>
+    /// <summary>Why the state could not be read from the disk; null if it could, or has been replaced.</summary>
     public string? WhyUnreadable => _unreadable;
 
     /// <summary>Why this replica has no state to answer from, as reported to the leader; null if it has one.</summary>

@@ -73,7 +73,11 @@ internal sealed class MemberReports(long freshMs)
     /// snapshot, and may return with a state of its own.
     /// </summary>
     public bool IsReinstalled(RaftId member, long nowMs) =>
-        FreshOf(member, nowMs) is { Standing: ReplicaStanding.Proving } or { Standing: ReplicaStanding.Quarantined, Since: > 0 };
+        FreshOf(member, nowMs) is { Standing: ReplicaStanding.Proving } || AwaitsSnapshot(member, nowMs);
+
+    /// <summary>Whether a member has no usable state, and has asked for the leader's.</summary>
+    public bool AwaitsSnapshot(RaftId member, long nowMs) =>
+        FreshOf(member, nowMs) is { Standing: ReplicaStanding.Quarantined, Since: > 0 };
 
     /// <summary>The index of a snapshot that a member has saved and wants confirmed; 0 if there is none.</summary>
     public ulong AwaitedBy(RaftId member, long nowMs) =>

@@ -45,9 +45,14 @@ internal sealed class MembershipChanges(
     private bool Replicates(RaftId member) =>
         core.HasCaughtUp(member) && core.ProgressOf(member) is { State: ProgressState.Replicate, RecentlyActive: true };
 
-    /// <summary>A learner that doesn't answer at the moment would enlarge every quorum without helping to reach it.</summary>
+    /// <summary>
+    /// A learner that doesn't answer at the moment would enlarge every quorum without helping to reach it. One that still needs a snapshot
+    /// can't replace a member that has the state.
+    /// </summary>
     private bool IsCaughtUp(RaftId learner) =>
-        Replicates(learner) && (core.Status.Configuration.Voters.Length > 1 || HasSameState(learner));
+        Replicates(learner)
+        && !reports.AwaitsSnapshot(learner, core.Clock.MonotonicMs)
+        && (core.Status.Configuration.Voters.Length > 1 || HasSameState(learner));
 
     /// <summary>
     /// A sole voter has no majority against a second one that computes another state from the log: both would go into quarantine. As long

@@ -46,6 +46,20 @@ internal sealed class SnapshotInstallation(
     /// <summary>Reads the state that the disk has from an earlier run.</summary>
     public void Open(SnapshotMeta snapshot) => Begin(new Install(RaftId.None, snapshot) { IsDurable = true }, received: null);
 
+    /// <summary>Asks for a snapshot, because the disk has none, and this binary has dropped the version that the log begins with.</summary>
+    public void OpenWithoutState()
+    {
+        _readableFrom = 1;
+        string sentence = string.Create(
+            CultureInfo.InvariantCulture,
+            $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' has no state yet, because its log begins at machine version "
+            + $"{group.Genesis.MachineVersion}, and this binary's OldestVersion is {machines!.Manifest.OldestVersion}. "
+            + $"The node votes and stores, and takes the state from a node that has that version in effect. "
+            + $"Where none has, install a build with the migration, activate its version, and take a snapshot: the log is kept.");
+        machine.LoseState(sentence, applied: 0);
+        node.Log.WaitsForState(sentence);
+    }
+
     /// <summary>A snapshot has arrived from the leader. The core decides whether its log needs it.</summary>
     public void OnReceived(ReceivedSnapshot received)
     {

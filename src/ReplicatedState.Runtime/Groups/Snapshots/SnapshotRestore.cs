@@ -21,8 +21,8 @@ internal sealed class SnapshotRestore(
     public long Bytes { get; private set; }
 
     /// <summary>
-    /// The machine at the snapshot's index. If the snapshot can't be read and the log is complete, a new machine before the first entry.
-    /// Null if the binary lacks the machine, or there is no state.
+    /// The machine at the snapshot's index. If the snapshot can't be read and the whole log can be replayed, a new machine before the first
+    /// entry. Null if the binary lacks the machine, or there is no state.
     /// </summary>
     public GroupMachine? Machine { get; private set; }
 
@@ -49,8 +49,8 @@ internal sealed class SnapshotRestore(
         catch (InvalidSnapshotException unreadable) when (group != GroupId.System)
         {
             Flaw = unreadable.Message;
-            if (hasWholeLog)
-                Machine = machines?.New();
+            if (hasWholeLog && machines is { CanReplayWholeLog: true })
+                Machine = machines.New();
         }
     }
 
