@@ -53,6 +53,19 @@ public sealed class ConfigurationReloadTests : IDisposable
     }
 
     [Fact]
+    public async Task A_callback_that_throws_during_a_reload_is_reported()
+    {
+        Write("");
+        using IHost host = BuildHost(static consensus => _ = consensus.Raft.TrailingLogs == 7 ? throw new FormatException("not 7") : 0);
+        await host.StartAsync();
+
+        Write("raft: { trailing_logs: 7 }");
+
+        await LoggedAsync("so the node keeps its settings. Correct it: FormatException: not 7");
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_missing_appsettings_file_does_not_reset_the_keys_that_it_had()
     {
         string file = Path.Combine(_root, "appsettings.json");
@@ -152,12 +165,12 @@ public sealed class ConfigurationReloadTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    private IHost BuildHost()
+    private IHost BuildHost(Action<ConsensusOptions>? configure = null)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings { ContentRootPath = _root });
         builder.Logging.AddProvider(_messages);
         builder.Configuration.AddJsonFile("appsettings.json", optional: true, reloadOnChange: true);
-        builder.AddReplicatedState().AddStateMachine<Counter>();
+        builder.AddReplicatedState(configure).AddStateMachine<Counter>();
         return builder.Build();
     }
 

@@ -91,6 +91,11 @@ internal sealed partial class ConfigurationReload(
             _ = RetryAsync();
             throw;
         }
+        catch (Exception failure) when (failure is not InvalidConfigurationException)
+        {
+            // The application's callbacks may throw anything, and nobody awaits a reload.
+            throw new InvalidConfigurationException($"{failure.GetType().Name}: {failure.Message}", failure);
+        }
     }
 
     private async Task RetryAsync()
