@@ -18,7 +18,7 @@ internal static class CompatibilityRules
         "RSM3002",
         "A released declaration must not be removed",
         "The source lacks {0}, which was released and may be in logs and snapshots; "
-        + "restore it, or, if none of them contains it, add the line '{1}'");
+        + "restore it, or, if none of them contains it, raise Version and add the line '{1}'");
 
     public static readonly DiagnosticDescriptor Reused = Create(
         "RSM3003",

@@ -16,15 +16,14 @@ internal sealed class SnapshotOrders(NodeContext node)
         if (open.SnapshotIndex == 0)
             (open.SnapshotIndex, open.TroubleBefore) = (Math.Max(applied, open.Order.IndexMin), status.SnapshotTrouble);
         if (open.SnapshotIndex == 0)
-            return null;
+            return status.HaltReason is null ? null : RefuseHalted(status);
         if (status.SnapshotIndex >= open.SnapshotIndex)
             return AdministrationOutcome.Done(
                 $"The group '{status.Name}' has a snapshot at {status.SnapshotIndex} on '{node.Options.Name}'.", status.SnapshotIndex);
         if (status.SnapshotTrouble is { } trouble && trouble.Index >= open.SnapshotIndex && !ReferenceEquals(trouble, open.TroubleBefore))
             return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, trouble.Sentence);
-        if (status.HaltReason is { } reason)
-            return AdministrationOutcome.Refuse(
-                AdministrationRefusal.Rejected, $"The machine of the group '{status.Name}' has halted: {reason}");
+        if (status.HaltReason is not null)
+            return RefuseHalted(status);
         if (nowMs < open.RepeatAtMs)
             return null;
         open.IsBegun = true;
@@ -33,4 +32,7 @@ internal sealed class SnapshotOrders(NodeContext node)
             replica, new UnattendedOperation { Kind = GroupOperationKind.Snapshot, Machine = replica.Description.Name }));
         return null;
     }
+
+    private static AdministrationOutcome RefuseHalted(GroupStatus status) => AdministrationOutcome.Refuse(
+        AdministrationRefusal.Rejected, $"The machine of the group '{status.Name}' has halted: {status.HaltReason}");
 }

@@ -75,11 +75,15 @@ internal static class BackupReport
             to.WriteLine(Printer.Plain($"encrypted with the key {key}"));
         to.WriteLine();
         var table = new Table("GROUP", "MACHINE", "VERSION", "LEVEL", "INDEX", "TERM", "SIZE", "LOG TO");
-        string[] columns = ["name", "machine", "last_machine_version", "last_behavior_level", "index", "term", "size", "last_index"];
+        string[] columns = ["last_behavior_level", "index", "term", "size", "last_index"];
         foreach (JsonNode group in backup.Items("groups"))
-            table.Add([.. columns.Select(column => group[column])]);
+            table.Add([group["name"], group["machine"], VersionsOf(group), .. columns.Select(column => group[column])]);
         table.Write(to);
     }
+
+    /// <summary>A binary that restores the backup needs all versions from the snapshot's to the log's last.</summary>
+    private static string VersionsOf(JsonNode group) =>
+        string.Join('-', new[] { $"{group["machine_version"]}", $"{group["last_machine_version"]}" }.Distinct());
 
     private static JsonObject ToJson(BackupFile backup, string path, long size)
     {

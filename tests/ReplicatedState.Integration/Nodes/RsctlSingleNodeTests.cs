@@ -55,6 +55,7 @@ public sealed class RsctlSingleNodeTests : IDisposable
         await RunAsync("upgrade", "activate", "-g", "north", "--machine-version", "3", "--yes").FailsAsync(1, "3 can't be activated");
         await RunAsync("upgrade", "activate", "-g", South, "--yes").SucceedsAsync();
         Assert.Equal((1100, 7000), (await AddAsync(second, "north", 0), await AddAsync(second, South, 0)));
+        Assert.Matches($"{South} +meter +1-2 ", await RunAsync("backup", "create", Path.Combine(_directory, "later")).SucceedsAsync());
     }
 
     [Theory]

@@ -95,6 +95,21 @@ public sealed class OldestVersionTests
         Assert.Equal(Migrated, StateOf(cluster, node));
     }
 
+    [Fact]
+    public void A_node_without_a_state_says_why_it_takes_no_snapshot()
+    {
+        TestCluster cluster = Upgraded(1);
+        TestNode node = cluster.Nodes[0];
+        Install<Pruned.Ledger>(node);
+        cluster.RunUntil(() => node.Leads());
+
+        TestNode.Order order = node.Administer(AdministrationAction.TakeSnapshot, group: TestCluster.Machine);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Equal(AdministrationStatus.Refused, order.Outcome!.Status);
+        Assert.Contains("OldestVersion is 2", order.Outcome.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>A cluster that began with version 1, and has migrated a booking to version 2.</summary>
     private static TestCluster Upgraded(int size, bool takesOldSnapshots = false)
     {

@@ -54,8 +54,8 @@ internal sealed class SnapshotInstallation(
             CultureInfo.InvariantCulture,
             $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' has no state yet, because its log begins at machine version "
             + $"{group.Genesis.MachineVersion}, and this binary's OldestVersion is {machines!.Manifest.OldestVersion}. "
-            + $"The node votes and stores, and takes the state from a node that has that version in effect. "
-            + $"Where none has, install a build with the migration, activate its version, and take a snapshot: the log is kept.");
+            + $"That is normal for a new member: the node takes the state from another one. If no node has a state, install a build "
+            + $"with the migration, activate its version unless that is in effect, and take a snapshot on each node. The log is kept.");
         machine.LoseState(sentence, applied: 0);
         node.Log.WaitsForState(sentence);
     }
