@@ -30,8 +30,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     private readonly List<Action> _whenStopped = [];
     private long _startedAtMs;
     private MemberList _memberList = new(SystemState.Empty, "");
-    private NodeParts? _parts;
-    private CallIntake? _calls;
+    private volatile NodeParts? _parts;
     private volatile NodeState _state = NodeState.Created;
 
     /// <summary>Creates a node. Nothing happens before <see cref="Start"/>.</summary>
@@ -111,7 +110,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     NodeIdentity? IRequestSink.Identity => _parts?.Node.Identity;
 
     /// <inheritdoc/>
-    void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => Volatile.Read(ref _calls)?.CountRefused(request, status);
+    void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => _parts?.Calls.CountRefused(request, status);
 
     /// <summary>
     /// Locks and reads the data directory, formats an empty one, and starts to take part in the cluster. Returns without waiting for a
@@ -146,7 +145,6 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
             ClusterFormation.RefuseForgottenCluster(directory, store, identity);
             var parts = new NodeParts(_options, _services, _machines, directory, protection, store, identity, noRoom, OnClosed);
             _startedAtMs = _services.Clock.MonotonicMs;
-            _calls = parts.Calls;
             _parts = parts;
             Announce(parts);
             parts.Start();
@@ -182,10 +180,10 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     public void Submit(NodeRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        if (_parts is not { Node.IsStopped: false })
-            CallIntake.Refuse(request, ReplyStatus.NodeStopped, StopSentence);
+        if (_parts is { Node.IsStopped: false } parts)
+            parts.Calls.Submit(request);
         else
-            _calls!.Submit(request);
+            CallIntake.Refuse(request, ReplyStatus.NodeStopped, StopSentence);
     }
 
     /// <summary>
@@ -322,7 +320,7 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         Serving(machine) is { } replica && _state != NodeState.Stopping && !_parts!.Node.IsStopped ? replica : null;
 
     /// <summary>Has the leader confirm a barrier. It ends with a reply in any case. Any thread.</summary>
-    internal void Confirm(GroupReplica replica, QueryBarrier barrier) => _calls!.Post(replica, barrier);
+    internal void Confirm(GroupReplica replica, QueryBarrier barrier) => _parts!.Calls.Post(replica, barrier);
 
     private GroupReplica? Serving(string? machine)
     {

@@ -129,7 +129,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>Takes the stream that was opened.</summary>
     public void Attach(IDialledStream opened)
     {
-        _call = opened;
+        // Under the lock of End, so that either it sees the stream, or this method sees the end.
+        lock (_gate)
+            _call = opened;
         _isThroughGateway = opened.Headers.Get(ClientProtocol.GatewayHeader) is not null;
         _isToUnjoinedNode = Identity is { IsNone: true };
         if (IsClosed)

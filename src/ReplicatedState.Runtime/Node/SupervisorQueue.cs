@@ -13,7 +13,7 @@ internal sealed class SupervisorQueue
     public long NextLookMs
     {
         get => Volatile.Read(ref _nextLookMs);
-        set => Volatile.Write(ref _nextLookMs, value);
+        set => Interlocked.Exchange(ref _nextLookMs, value); // a full fence: a check sees the changes whose request it overwrites
     }
 
     /// <summary>Runs an action on the supervisor's thread.</summary>

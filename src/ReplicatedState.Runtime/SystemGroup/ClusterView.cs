@@ -24,7 +24,7 @@ internal sealed class ClusterView
     {
         if (ReferenceEquals(state, State))
             return;
-        Volatile.Write(ref _state, state);
+        Interlocked.Exchange(ref _state, state); // a full fence: the handlers look for groups that have opened with the old records
         Changed?.Invoke(state);
     }
 }

@@ -208,6 +208,30 @@ public sealed class PagedQueryTests : IDisposable
         Assert.Null(slot.FlawSince(distrusts));
     }
 
+    [Theory]
+    [InlineData(null, ReplyStatus.Ok)]
+    [InlineData("It is wrong.", ReplyStatus.MachineHalted)]
+    public void A_query_that_waited_for_a_replaced_state_is_answered_from_it_only_if_it_was_trusted(string? distrust, ReplyStatus expected)
+    {
+        var slot = new GroupMachineSlot();
+        slot.Fill(new Replica(definition: StateMachineDefinition.Of<Shelves>()).Machine);
+        TestCall call = Shelves.BlocksCall(count: 1, size: 1);
+        using var pages = new PageWriter(PageLimits.Default);
+        (ReplyStatus? status, string? message) = (null, null);
+        var query = new Thread(() => status = slot.QueryPages(new(call.Payload.Memory), pages, out _, out message, out _, out _));
+        lock (slot.Owned.Gate)
+        {
+            query.Start();
+            Assert.True(SpinWait.SpinUntil(() => query.ThreadState.HasFlag(ThreadState.WaitSleepJoin), TimeSpan.FromMinutes(1)));
+            slot.Distrust(distrust, freeze: distrust is not null);
+            slot.Fill(new Replica(definition: StateMachineDefinition.Of<Shelves>()).Machine);
+            slot.Distrust(null, freeze: false);
+        }
+
+        query.Join();
+        Assert.Equal((expected, distrust), (status, message));
+    }
+
     [Fact]
     public void A_result_whose_caller_left_while_the_query_ran_is_not_kept()
     {

@@ -18,6 +18,13 @@ internal sealed class GatedMachine(GroupMachine machine)
     /// <summary>The machine.</summary>
     public GroupMachine Machine { get; } = machine;
 
+    /// <summary>Why its state was distrusted when it was replaced; otherwise null. Any thread.</summary>
+    public string? Flaw
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Takes the lock for a thread that has other work. Only the first one waits for a long call, and only briefly.</summary>
     public MachineHold TryHold()
     {

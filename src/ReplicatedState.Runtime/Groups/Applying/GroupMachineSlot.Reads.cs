@@ -32,7 +32,7 @@ internal sealed partial class GroupMachineSlot
         lock (current.Gate)
         {
             // Checked under the lock: once the state is known to be wrong and the lock has been released, no query is answered.
-            if (Objection is { } objection)
+            if (ObjectionTo(current) is { } objection)
                 return Refuse(objection, out code, out message, out applied);
             applied = current.Machine.AppliedIndex;
             var reader = new MessagePackReader(query);
@@ -50,7 +50,7 @@ internal sealed partial class GroupMachineSlot
         if (Readable is not { } current)
             return null;
         using MachineHold hold = current.TryHoldForQuery();
-        if (hold.IsBusy || Objection is not null || current.Machine.AppliedIndex < index)
+        if (hold.IsBusy || ObjectionTo(current) is not null || current.Machine.AppliedIndex < index)
             return null;
         applied = current.Machine.AppliedIndex;
         var reader = new MessagePackReader(query);
@@ -68,7 +68,7 @@ internal sealed partial class GroupMachineSlot
         if (Readable is not { Machine.HasConcurrentQueries: true } current)
             return null;
         using MachineHold hold = current.TryHoldForQuery();
-        if (hold.IsBusy || Objection is not null || current.Machine.AppliedIndex < index)
+        if (hold.IsBusy || ObjectionTo(current) is not null || current.Machine.AppliedIndex < index)
             return null;
         applied = current.Machine.AppliedIndex;
         var reader = new MessagePackReader(query);
@@ -91,7 +91,7 @@ internal sealed partial class GroupMachineSlot
         lock (current.Gate)
         {
             distrusts = Volatile.Read(ref _distrusts);
-            if (Objection is { } objection)
+            if (ObjectionTo(current) is { } objection)
                 return Refuse(objection, out code, out message, out applied);
             applied = current.Machine.AppliedIndex;
             return current.Machine.QueryPages(query, pages, out code, out message);
@@ -138,7 +138,7 @@ internal sealed partial class GroupMachineSlot
         {
             GroupMachine machine = current.Machine;
             applied = machine.AppliedIndex;
-            if ((Objection ?? machine.HaltReason) is { } reason)
+            if ((ObjectionTo(current) ?? machine.HaltReason) is { } reason)
             {
                 message = reason;
                 return ReplyStatus.MachineHalted;

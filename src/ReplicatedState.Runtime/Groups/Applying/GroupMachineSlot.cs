@@ -53,9 +53,6 @@ internal sealed partial class GroupMachineSlot
     /// <summary>The machine, for queries of any thread.</summary>
     private GatedMachine? Readable => Volatile.Read(ref _isHeld) ? null : Volatile.Read(ref _current);
 
-    /// <summary>Why queries are refused although there is a state; null if they are allowed.</summary>
-    private string? Objection => Volatile.Read(ref _distrust) ?? Volatile.Read(ref _difference);
-
     private string WaitsFor =>
         _isHeld
             ? "The binary is new to the data: it waits for a leader, to compare how the machine is encoded."
@@ -96,7 +93,7 @@ internal sealed partial class GroupMachineSlot
     {
         Invariant.Holds(!IsLent, "a machine is not replaced while it is lent");
         _missing = _unreadable = null;
-        Volatile.Write(ref _current, new GatedMachine(machine));
+        Replace(new GatedMachine(machine));
     }
 
     /// <summary>Records why this binary can't run the machine.</summary>
@@ -110,7 +107,7 @@ internal sealed partial class GroupMachineSlot
     public void LoseState(string why, ulong applied)
     {
         Invariant.Holds(!IsLent, "a machine is not dropped while it is lent");
-        Volatile.Write(ref _current, null);
+        Replace(null);
         _unreadable = why;
         _seen = new MachinePosition { Applied = applied };
     }
@@ -129,9 +126,10 @@ internal sealed partial class GroupMachineSlot
     /// <param name="freeze">Whether the machine also stops applying.</param>
     public void Distrust(string? why, bool freeze)
     {
+        // In this order, a paged query that reads the new count also finds the objection.
+        Volatile.Write(ref _distrust, why);
         if (why is not null)
             Interlocked.Increment(ref _distrusts);
-        Volatile.Write(ref _distrust, why);
         _isFrozen = freeze;
     }
 
@@ -159,4 +157,14 @@ internal sealed partial class GroupMachineSlot
 
     /// <summary>Applies the next entry; false if the machine has halted. Call it under the machine's lock.</summary>
     public bool Apply(in Entry entry) => Owned.Machine.Apply(entry);
+
+    /// <summary>Why queries of a machine are refused; null if they are allowed. Any thread.</summary>
+    private string? ObjectionTo(GatedMachine machine) => Volatile.Read(ref _distrust) ?? machine.Flaw ?? Volatile.Read(ref _difference);
+
+    /// <summary>A query may still wait for the old machine when the new one is trusted, so the old one keeps its distrust.</summary>
+    private void Replace(GatedMachine? machine)
+    {
+        _current?.Flaw = _distrust;
+        Volatile.Write(ref _current, machine);
+    }
 }
