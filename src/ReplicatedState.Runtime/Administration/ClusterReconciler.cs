@@ -140,9 +140,21 @@ internal sealed class ClusterReconciler(
     private bool ActivateLevel(GroupReplica system, SystemState cluster, int level)
     {
         int known = Math.Min(node.Options.KnownBehaviorLevel, cluster.LevelOnAll());
-        if (known <= level)
+        if (known <= level || !RunsItsMachines())
             return false;
         system.Shard.Post(ShardMail.Activate(system, new EffectiveVersion(SystemMachine.Version, known)));
+        return true;
+    }
+
+    /// <summary>A higher level shuts the way back to the earlier binary, which is the remedy if this one halts on the data.</summary>
+    private bool RunsItsMachines()
+    {
+        foreach (GroupReplica replica in replicas.All)
+        {
+            if (replica.Status is { BinaryVersion: > 0 } and not { HasCaughtUp: true, HaltReason: null })
+                return false;
+        }
+
         return true;
     }
 

@@ -163,6 +163,30 @@ public sealed class LevelActivationTests
     }
 
     [Fact]
+    public void The_level_does_not_rise_automatically_while_the_new_binary_halts()
+    {
+        TestCluster cluster = OldCluster(auto: true, machines: [MachineOf<Second>(TestCluster.Machine)]);
+        Run(cluster, Tally.Add("a", 1));
+
+        InstallOnAll(MachineOf<First>(TestCluster.Machine));
+        cluster.RunFor(20_000);
+        Assert.All(cluster.Nodes, static node => Assert.NotNull(node.Group()!.HaltReason));
+        Assert.All(cluster.Nodes, static node => Assert.Equal(1, node.Group(SystemMachine.MachineName)!.BehaviorLevel));
+
+        InstallOnAll(MachineOf<Second>(TestCluster.Machine));
+        cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group()?.BehaviorLevel == 2));
+
+        void InstallOnAll(MachineRegistration machine)
+        {
+            foreach (TestNode node in cluster.Nodes)
+            {
+                node.Machines = [machine];
+                Install(cluster, node, 2, settled: false);
+            }
+        }
+    }
+
+    [Fact]
     public void A_machine_whose_version_is_a_date_stays_at_the_oldest_level_and_the_operator_is_told()
     {
         TestCluster cluster = OldCluster(machines: [MachineOf<Dated>(TestCluster.Machine)]);
