@@ -263,7 +263,7 @@ internal sealed class BankDemonstration(DemonstrationOptions options, IDisplay d
     private void CheckLogs()
     {
         string[] logsWithErrors = [.. cluster.Nodes
-            .Where(node => File.ReadLines(node.LogPath).Any(line => line.Contains("Unhandled exception", StringComparison.Ordinal)))
+            .Where(node => node.ReadLog().Any(line => line.Contains("Unhandled exception", StringComparison.Ordinal)))
             .Select(node => node.LogPath)];
         if (logsWithErrors.Length > 0)
             _findings.Check("no unhandled exception in any log", string.Join(", ", logsWithErrors), false);

@@ -129,10 +129,17 @@ internal sealed class NodeProcess : IAsyncDisposable
     }
 
     /// <summary>Returns the last lines of the log, for error messages.</summary>
-    public string LogTail(int lines)
+    public string LogTail(int lines) => string.Join(Environment.NewLine, ReadLog().TakeLast(lines));
+
+    public IEnumerable<string> ReadLog()
     {
-        lock (_logLock)
-            return File.Exists(LogPath) ? string.Join(Environment.NewLine, File.ReadLines(LogPath).TakeLast(lines)) : "";
+        if (!File.Exists(LogPath))
+            yield break;
+
+        // Windows refuses File.ReadLines while the log is open for writing.
+        using var log = new StreamReader(LogPath, new FileStreamOptions { Share = FileShare.ReadWrite });
+        while (log.ReadLine() is { } line)
+            yield return line;
     }
 
     public async ValueTask DisposeAsync()

@@ -43,6 +43,7 @@ internal sealed class PeerServer(
     ServerEndpoints application,
     TolerantLoggers loggers) : IAsyncDisposable, IDisposable
 {
+    private const int AirPlayPort = 7000;
     private const int StreamWindowBytes = 4 * 1024 * 1024;
     private readonly IRequestSink _sink = configuration.Options.AdvertiseClient.Length > 0 ? gateway : node;
     private WebApplication? _app;
@@ -61,7 +62,8 @@ internal sealed class PeerServer(
         {
             throw new InvalidConfigurationException(
                 $"Another process already listens on {endpoint}, this node's endpoint for peers and clients: "
-                + "set bind_port, or the port of the node's own entry in peers, to a free port.",
+                + "set bind_port, or the port of the node's own entry in peers, to a free port."
+                + (OperatingSystem.IsMacOS() && endpoint.Port == AirPlayPort ? " On macOS, AirPlay Receiver takes this port." : ""),
                 taken);
         }
         catch (SocketException unknown)

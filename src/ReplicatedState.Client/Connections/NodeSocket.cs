@@ -76,6 +76,8 @@ internal static class NodeSocket
         var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            if (OperatingSystem.IsWindows() && IPAddress.IsLoopback(address.Address))
+                TakeFirstRefusal(socket);
             await socket.ConnectAsync(address, cancellation).ConfigureAwait(false);
             return socket;
         }
@@ -83,6 +85,21 @@ internal static class NodeSocket
         {
             socket.Dispose();
             throw;
+        }
+    }
+
+    /// <summary>Windows repeats a refused SYN for two seconds, which delays the next node. On loopback no SYN is lost.</summary>
+    private static void TakeFirstRefusal(Socket socket)
+    {
+        const int initialRto = unchecked((int)0x98000011); // SIO_TCP_INITIAL_RTO
+        byte[] unchangedRttAndNoRetransmissions = [0xFF, 0xFF, 0xFE, 0];
+        try
+        {
+            socket.IOControl(initialRto, unchangedRttAndNoRetransmissions, optionOutValue: null);
+        }
+        catch (SocketException)
+        {
+            // Older systems lack the option, and keep the delay.
         }
     }
 }

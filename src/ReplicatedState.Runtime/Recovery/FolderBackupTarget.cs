@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Storage;
 namespace ReplicatedState.Runtime.Recovery;
 
 /// <summary>Keeps backups in a folder, which is created if it is missing. Only their owner can read the files.</summary>
+/// <remarks>On Windows, the files inherit the permissions of the folder.</remarks>
 public sealed class FolderBackupTarget(string folder) : IBackupTarget
 {
     /// <summary>A younger unfinished file may be one that another node is writing.</summary>

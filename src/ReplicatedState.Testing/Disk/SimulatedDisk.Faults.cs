@@ -124,7 +124,7 @@ public sealed partial class SimulatedDisk
     public void FlipBit(string path, long offset, int bit)
     {
         lock (_gate)
-            _shown[path].Flip(offset, bit);
+            _shown[Portable(path)].Flip(offset, bit);
     }
 
     /// <summary>Creates a separate disk with the current files, all of them durable: a backup, or a copy for experiments.</summary>
@@ -180,7 +180,7 @@ public sealed partial class SimulatedDisk
     private long Direct(string path, SimulatedInode inode, long offset)
     {
         if (MisdirectWriteUnder is not { } under
-            || !path.StartsWith(under, StringComparison.Ordinal)
+            || !path.StartsWith(Portable(under), StringComparison.Ordinal)
             || inode.Length <= 2 * SimulatedInode.SectorBytes)
             return offset;
         MisdirectWriteUnder = null;

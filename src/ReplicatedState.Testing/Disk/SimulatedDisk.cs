@@ -33,6 +33,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public IStorageFile Open(string path, FileOpenMode mode)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -55,6 +56,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public bool FileExists(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -65,6 +67,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public bool DirectoryExists(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -75,13 +78,14 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public void CreateDirectory(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
             if (_directories.Contains(path))
                 return;
             BeginOperation("create the directory", path);
-            for (string? at = path; at is not null && _directories.Add(at); at = Path.GetDirectoryName(at))
+            for (string at = path; _directories.Add(at); at = DirectoryOf(at))
             {
             }
         }
@@ -90,6 +94,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public IReadOnlyList<string> ListFiles(string directory)
     {
+        directory = Portable(directory);
         lock (_gate)
         {
             ThrowIfOff();
@@ -103,6 +108,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public IReadOnlyList<string> ListDirectories(string directory)
     {
+        directory = Portable(directory);
         lock (_gate)
         {
             ThrowIfOff();
@@ -116,6 +122,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public void Delete(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -129,6 +136,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public void DeleteDirectory(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -142,6 +150,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public void Rename(string from, string to)
     {
+        (from, to) = (Portable(from), Portable(to));
         lock (_gate)
         {
             ThrowIfOff();
@@ -155,6 +164,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public void SyncDirectory(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -179,6 +189,7 @@ public sealed partial class SimulatedDisk : IDisk
     /// <inheritdoc/>
     public IDisposable Lock(string path)
     {
+        path = Portable(path);
         lock (_gate)
         {
             ThrowIfOff();
@@ -189,7 +200,10 @@ public sealed partial class SimulatedDisk : IDisk
         }
     }
 
-    private static string DirectoryOf(string path) => Path.GetDirectoryName(path) ?? "/";
+    /// <summary>Windows makes <c>C:\data</c> of <c>/data</c>. Here both are the same, so a seed runs alike everywhere.</summary>
+    private static string Portable(string path) => (path is [_, ':', '\\' or '/', ..] ? path[2..] : path).Replace('\\', '/');
+
+    private static string DirectoryOf(string path) => Portable(Path.GetDirectoryName(path) ?? "/");
 
     private static bool IsUnder(string path, string directory) => path.StartsWith(directory + "/", StringComparison.Ordinal);
 

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -7,8 +8,11 @@ namespace ReplicatedState.Cli.Output;
 /// <summary>Prints results on standard output, as text or JSON. Everything else goes to standard error.</summary>
 internal sealed class Printer(bool isJson)
 {
-    private static readonly JsonSerializerOptions OneLine =
-        new(JsonSerializerOptions.Default) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    /// <summary>JSON must be UTF-8, and Windows consoles write a code page. There, everything but ASCII is escaped.</summary>
+    private static readonly JsonSerializerOptions OneLine = new(JsonSerializerOptions.Default)
+    {
+        Encoder = Console.Out.Encoding.CodePage == Encoding.UTF8.CodePage ? JavaScriptEncoder.UnsafeRelaxedJsonEscaping : null,
+    };
 
     private static readonly JsonSerializerOptions Indented = new(OneLine) { WriteIndented = true };
 

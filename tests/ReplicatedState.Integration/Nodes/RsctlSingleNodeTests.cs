@@ -29,8 +29,13 @@ public sealed class RsctlSingleNodeTests : IDisposable
         {
             await Task.WhenAll(Enumerable.Range(0, 1100).Select(_ => AddAsync(first, "north", 1)));
             await AddAsync(first, South, 7);
-            JsonNode status = await Rsctl.RunWithAsync([], "status", "-o", "json", "--endpoint", $"http://127.0.0.1:{_port}").JsonAsync();
-            Assert.Equal(["system", "north", South], status["groups"].Each("name"));
+            foreach (string locale in (string[])["C.UTF-8", "en_US.ISO-8859-1"])
+            {
+                JsonNode status = await Rsctl
+                    .RunWithAsync([("LC_ALL", locale)], "status", "-o", "json", "--endpoint", $"http://127.0.0.1:{_port}").JsonAsync();
+                Assert.Equal(["system", "north", South], status["groups"].Each("name"));
+            }
+
             string pages = await RunAsync("log", "dump", "-g", "north", "--from", "5", "--limit", "1050", "-o", "json").SucceedsAsync();
             Assert.Equal(Enumerable.Range(5, 1050), pages.Trim().Split('\n').Select(static line => (int)JsonNode.Parse(line)!["index"]!));
             string link = File.CreateSymbolicLink(Path.Combine(_directory, "latest"), backup).FullName;

@@ -28,6 +28,35 @@ public sealed partial class PosixDiskTests : IDisposable
         Assert.Equal(0, file.Read(4, content));
     }
 
+    [Fact]
+    public void What_an_operating_system_adds_to_a_directory_is_not_listed()
+    {
+        foreach (string name in new[] { ".DS_Store", "._1.backup", "1.backup", "Desktop.ini", "Thumbs.db", ".hidden" })
+            File.WriteAllText(In(name), "");
+        foreach (string name in new[] { ".fseventsd", "$RECYCLE.BIN", "System Volume Information", "raft" })
+            Directory.CreateDirectory(In(name));
+
+        Assert.Equal([".hidden", "1.backup"], _disk.ListFiles(_directory));
+        Assert.Equal(["raft"], _disk.ListDirectories(_directory));
+    }
+
+    /// <summary>Only Windows refuses to rename over an open file.</summary>
+    [Fact]
+    public async Task A_file_is_replaced_although_a_virus_scanner_has_it_open_for_a_moment()
+    {
+        _disk.Replace(In("file"), "old"u8);
+        Task replacing;
+        using (new FileStream(In("file"), FileMode.Open, FileAccess.Read, FileShare.Read))
+        {
+            replacing = Task.Run(() => _disk.Replace(In("file"), "new"u8));
+            Assert.True(SpinWait.SpinUntil(() => replacing.IsCompleted || File.Exists(In("file.new")), TimeSpan.FromMinutes(1)));
+            await Task.WhenAny(replacing, Task.Delay(100));
+        }
+
+        await replacing;
+        Assert.Equal("new", File.ReadAllText(In("file")));
+    }
+
     [SkippableFact]
     public void The_questions_of_a_node_at_rest_allocate_nothing()
     {

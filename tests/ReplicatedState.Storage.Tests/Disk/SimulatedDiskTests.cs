@@ -20,6 +20,20 @@ public sealed class SimulatedDiskTests
     }
 
     [Fact]
+    public void A_path_names_the_same_file_as_Windows_spells_it()
+    {
+        var disk = new SimulatedDisk(1);
+        disk.CreateDirectory(@"C:\data\raft");
+        disk.Open(@"/data\raft/new", FileOpenMode.New).Dispose();
+        disk.Rename(@"\data\raft\new", @"D:\data\raft\1");
+
+        Assert.Equal(["raft"], disk.ListDirectories("/data"));
+        Assert.Equal(["1"], disk.ListFiles("/data/raft"));
+        disk.DeleteDirectory(@"C:\data");
+        Assert.False(disk.FileExists("/data/raft/1"));
+    }
+
+    [Fact]
     public void Unsynced_data_is_lost_kept_or_torn()
     {
         var kept = new HashSet<string>();

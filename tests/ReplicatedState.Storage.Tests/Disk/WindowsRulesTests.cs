@@ -24,4 +24,32 @@ public sealed class WindowsRulesTests
     [InlineData(1117, false)] // ERROR_IO_DEVICE
     public void A_missing_operation_is_told_from_a_failed_one(int error, bool isUnsupported) =>
         Assert.Equal(isUnsupported, WindowsRules.IsUnsupported(error));
+
+    [Theory]
+    [InlineData(5)]
+    [InlineData(32)]
+    [InlineData(33)]
+    public void An_operation_is_repeated_until_another_process_has_closed_the_file(int error)
+    {
+        int attempts = 0;
+
+        WindowsRules.RetryWhileInUse(() => _ = ++attempts < 4 ? throw Failure(error) : 0, pause: static _ => { });
+
+        Assert.Equal(4, attempts);
+    }
+
+    [Theory]
+    [InlineData(32, 2047)]
+    [InlineData(112, 0)] // ERROR_DISK_FULL
+    [InlineData(1117, 0)] // ERROR_IO_DEVICE
+    public void A_file_that_stays_open_fails_after_two_seconds_and_other_errors_at_once(int error, int expectedMs)
+    {
+        int waitedMs = 0;
+
+        Assert.Throws<IOException>(() => WindowsRules.RetryWhileInUse(() => throw Failure(error), pause: ms => waitedMs += ms));
+
+        Assert.Equal(expectedMs, waitedMs);
+    }
+
+    private static IOException Failure(int error) => new("It failed.", unchecked((int)0x80070000) | error);
 }

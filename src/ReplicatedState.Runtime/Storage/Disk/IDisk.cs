@@ -20,6 +20,7 @@ public interface IDisk
     void CreateDirectory(string path);
 
     /// <summary>The names (not paths) of the files in a directory, sorted by ordinal; empty if there is no such directory.</summary>
+    /// <remarks>The local disks leave out what operating systems add, such as <c>.DS_Store</c> and <c>desktop.ini</c>.</remarks>
     IReadOnlyList<string> ListFiles(string directory);
 
     /// <summary>The names of the directories in a directory, sorted by ordinal.</summary>

@@ -38,10 +38,10 @@ internal static unsafe partial class PosixCalls
     }
 
     /// <summary>Makes content durable. On macOS, a plain fsync reaches only the drive's volatile cache.</summary>
-    public static int SyncData(SafeFileHandle file) => OperatingSystem.IsMacOS() ? Control(file, FullFsync) : DataSync(file);
+    public static int SyncData(SafeFileHandle file) => OperatingSystem.IsMacOS() ? SyncOnMacOS(file) : DataSync(file);
 
     /// <summary>Makes content and all metadata durable.</summary>
-    public static int SyncAll(SafeFileHandle file) => OperatingSystem.IsMacOS() ? Control(file, FullFsync) : FullSync(file);
+    public static int SyncAll(SafeFileHandle file) => OperatingSystem.IsMacOS() ? SyncOnMacOS(file) : FullSync(file);
 
     public static int SyncMapped(void* address, nuint length) => Synchronize(address, length, SyncMapping);
 
@@ -74,6 +74,13 @@ internal static unsafe partial class PosixCalls
 
     [LibraryImport(C, EntryPoint = "munmap", SetLastError = true)]
     public static partial int Unmap(void* address, nuint length);
+
+    /// <summary>Network shares lack F_FULLFSYNC. After any other error, a second sync would hide a loss.</summary>
+    private static int SyncOnMacOS(SafeFileHandle file)
+    {
+        int result = Control(file, FullFsync);
+        return result != 0 && PosixError.IsUnknownControl(Marshal.GetLastPInvokeError()) ? FullSync(file) : result;
+    }
 
     [LibraryImport(C, EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags, int mode);

@@ -158,7 +158,7 @@ public sealed class PosixDisk : IDisk
             return [];
         string[] names = [];
         Attempt("list the directory", directory, () => names = list(directory));
-        return [.. names.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+        return DirectoryListing.NamesOf(names);
     }
 
     private long AskDrive(string what, string path, Func<DriveInfo, long> figure)

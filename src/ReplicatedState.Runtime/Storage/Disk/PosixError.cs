@@ -15,6 +15,7 @@ internal static class PosixError
     private const int NoDevice = 19;
     private const int InvalidArgument = 22;
     private const int TooManyFiles = 24;
+    private const int NoSuchControl = 25;
     private const int NoSpace = 28;
     private const int ReadOnlyFileSystem = 30;
 
@@ -34,6 +35,9 @@ internal static class PosixError
         {
             IsOutOfSpace = errno == NoSpace || errno == QuotaExceeded,
         };
+
+    /// <summary>Whether the file system doesn't know a command of fcntl, and so has done nothing.</summary>
+    public static bool IsUnknownControl(int errno) => errno == NoSuchControl || errno == NotSupported;
 
     /// <summary>The error of a shared writable mapping.</summary>
     public static StorageFailedException OfMapping(int errno, int length, string path)

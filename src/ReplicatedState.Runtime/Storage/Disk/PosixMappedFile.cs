@@ -7,6 +7,7 @@ namespace ReplicatedState.Runtime.Storage;
 internal sealed unsafe class PosixMappedFile : IMappedFile
 {
     private readonly string _path;
+    private readonly SafeFileHandle _file;
     private readonly int _length;
     private byte* _address;
 
@@ -16,6 +17,7 @@ internal sealed unsafe class PosixMappedFile : IMappedFile
         if ((nint)address == -1)
             throw PosixError.OfMapping(Marshal.GetLastPInvokeError(), length, path);
         _path = path;
+        _file = file;
         _length = length;
         _address = (byte*)address;
     }
@@ -32,7 +34,9 @@ internal sealed unsafe class PosixMappedFile : IMappedFile
     public void Sync()
     {
         ObjectDisposedException.ThrowIf(_address is null, this);
-        if (PosixCalls.SyncMapped(_address, (nuint)_length) != 0)
+
+        // On macOS, msync reaches only the drive's volatile cache.
+        if (PosixCalls.SyncMapped(_address, (nuint)_length) != 0 || (OperatingSystem.IsMacOS() && PosixCalls.SyncData(_file) != 0))
             throw PosixError.Last("make the last writes durable", _path);
     }
 

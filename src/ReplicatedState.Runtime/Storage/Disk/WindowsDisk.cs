@@ -13,6 +13,7 @@ public sealed partial class WindowsDisk : IDisk
     private const uint OpenExisting = 3;
     private const uint BackupSemantics = 0x02000000;
     private const uint ReplaceExistingAndWriteThrough = 1 | 8;
+    private const int Win32Facility = unchecked((int)0x80070000);
 
     /// <inheritdoc/>
     public IStorageFile Open(string path, FileOpenMode mode)
@@ -24,7 +25,10 @@ public sealed partial class WindowsDisk : IDisk
             FileOpenMode.New => FileMode.CreateNew,
             _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, null),
         };
-        return new WindowsFile(OpenStream("open the file", path, fileMode, FileShare.ReadWrite | FileShare.Delete));
+        FileStream? stream = null;
+        Attempt("open the file", path, () =>
+            stream = new FileStream(path, fileMode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0));
+        return new WindowsFile(stream!);
     }
 
     /// <inheritdoc/>
@@ -54,11 +58,13 @@ public sealed partial class WindowsDisk : IDisk
     public void DeleteDirectory(string path) => Attempt("delete the directory", path, () => Directory.Delete(path, recursive: true));
 
     /// <inheritdoc/>
-    public void Rename(string from, string to)
+    public void Rename(string from, string to) => Attempt($"rename {from}", to, () =>
     {
-        if (!MoveFileEx(Native(from), Native(to), ReplaceExistingAndWriteThrough))
-            throw Failed($"rename {from}", to, Marshal.GetLastPInvokeError());
-    }
+        if (MoveFileEx(Native(from), Native(to), ReplaceExistingAndWriteThrough))
+            return;
+        int error = Marshal.GetLastPInvokeError();
+        throw new IOException(Describe(error), Win32Facility | error);
+    });
 
     /// <inheritdoc/>
     public void SyncDirectory(string path)
@@ -82,7 +88,7 @@ public sealed partial class WindowsDisk : IDisk
     /// <inheritdoc/>
     public IDisposable Lock(string path)
     {
-        const int sharingViolation = unchecked((int)0x80070020);
+        const int sharingViolation = Win32Facility | 32;
         try
         {
             return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
@@ -104,10 +110,12 @@ public sealed partial class WindowsDisk : IDisk
         };
 
     internal static StorageFailedException Failed(string what, string path, int error) =>
-        new($"Can't {what}: {path}: {Marshal.GetPInvokeErrorMessage(error)} (error {error}).")
+        new($"Can't {what}: {path}: {Describe(error)}")
         {
             IsOutOfSpace = IsOutOfSpace(error),
         };
+
+    private static string Describe(int error) => $"{Marshal.GetPInvokeErrorMessage(error)} (error {error}).";
 
     /// <summary>ERROR_HANDLE_DISK_FULL, ERROR_DISK_FULL, ERROR_DISK_QUOTA_EXCEEDED.</summary>
     private static bool IsOutOfSpace(int error) => error is 39 or 112 or 1295;
@@ -122,32 +130,22 @@ public sealed partial class WindowsDisk : IDisk
             ? (free, total)
             : throw Failed("ask for the free space", path, Marshal.GetLastPInvokeError());
 
-    private static FileStream OpenStream(string what, string path, FileMode mode, FileShare share)
-    {
-        try
-        {
-            return new FileStream(path, mode, FileAccess.ReadWrite, share, bufferSize: 0);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw Failed(what, path, error);
-        }
-    }
-
     private IReadOnlyList<string> List(string directory, Func<string, string[]> list)
     {
         if (!DirectoryExists(directory))
             return [];
         string[] names = [];
         Attempt("list the directory", directory, () => names = list(directory));
-        return [.. names.Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
+        return DirectoryListing.NamesOf(names);
     }
 
     private static void Attempt(string what, string path, Action action)
     {
         try
         {
-            action();
+#pragma warning disable RS0030 // Windows gives no signal when another process closes a file, and simulations don't use this disk.
+            WindowsRules.RetryWhileInUse(action, Thread.Sleep);
+#pragma warning restore RS0030
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
