@@ -17,16 +17,18 @@ public struct ReplyBuffer : IDisposable
     private static readonly byte[][] SingleBytes = [.. Enumerable.Range(0, 256).Select(static value => new[] { (byte)value })];
 
     private byte[]? _pooled;
+    private readonly int _start;
     private readonly int _length;
 
-    private ReplyBuffer(byte[]? pooled, int length)
+    private ReplyBuffer(byte[]? pooled, int length, int start = 0)
     {
         _pooled = pooled;
+        _start = start;
         _length = length;
     }
 
     /// <summary>The encoded result.</summary>
-    public readonly ReadOnlyMemory<byte> Bytes => new(_pooled ?? [], 0, _length);
+    public readonly ReadOnlyMemory<byte> Bytes => new(_pooled ?? [], _start, _length);
 
     /// <summary>The log index of the executed command, or of the state that a query saw; 0 if the channel doesn't provide it.</summary>
     public readonly ulong Index { get; init; }
@@ -47,6 +49,9 @@ public struct ReplyBuffer : IDisposable
         bytes.CopyTo(pooled);
         return new ReplyBuffer(pooled, bytes.Length);
     }
+
+    /// <summary>Takes over an array of <see cref="ArrayPool{T}.Shared"/> that holds the result.</summary>
+    internal static ReplyBuffer Adopt(byte[] rented, int start, int length) => new(rented, length, start);
 
     /// <summary>Returns the memory to the pool.</summary>
     public void Dispose()

@@ -17,6 +17,7 @@ namespace ReplicatedState.Client.Connections;
 internal sealed partial class CallStream : IMessageReceiver, IDisposable
 {
     private const long QueuedBytesMax = 64 * 1024 * 1024;
+    private const int KeptResultBytesMin = ClientProtocol.BatchSizeTarget / 2;
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, PendingReply> _pending = [];
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
@@ -247,8 +248,11 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             if (!fields.Members.IsEmpty)
                 _onMembers?.Invoke(Encoding.UTF8.GetString(fields.Members));
 
+            // A large result at the end of a joined message keeps that memory, instead of a second copy.
+            bool keepsMemory = fields.Body.Length >= KeptResultBytesMin && batch.Position == joined?.Length;
+
             // The copy can fail for lack of memory. That ends the stream, and with it only the calls that are still pending.
-            EndpointReply reply = fields.ToReply();
+            EndpointReply reply = fields.ToReply(keepsMemory ? joined : null);
             PendingReply? pending;
             lock (_gate)
             {

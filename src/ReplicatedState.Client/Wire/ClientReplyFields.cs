@@ -79,12 +79,13 @@ internal ref struct ClientReplyFields
         return fields;
     }
 
-    /// <summary>Converts the message to an <see cref="EndpointReply"/>, with the body copied into pooled memory.</summary>
-    public readonly EndpointReply ToReply() => new()
+    /// <summary>Converts the message to an <see cref="EndpointReply"/>, with the body in pooled memory.</summary>
+    /// <param name="owner">The message whose memory the body takes over; null to copy the body.</param>
+    public readonly EndpointReply ToReply(WireMessage? owner) => new()
     {
         Delivery = Delivery.Answered,
         Status = (ReplyStatus)Math.Min(Status, byte.MaxValue),
-        Body = Body.IsEmpty ? default : ReplyBuffer.Copy(Body),
+        Body = owner?.GiveTo(Body) ?? ReplyBuffer.Copy(Body),
         Index = Index,
         Term = Term,
         Code = Text(Code),

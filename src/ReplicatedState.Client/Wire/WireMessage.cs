@@ -11,6 +11,7 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
     private const int PooledMax = 1024;
     private byte[] _bytes = [];
     private int _length;
+    private bool _isGiven;
 
     private WireMessage()
     {
@@ -37,6 +38,7 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
         WireMessage message = ObjectPool<WireMessage>.Take() ?? new WireMessage();
         message._bytes = ArrayPool<byte>.Shared.Rent(Headroom + capacity);
         message._length = 0;
+        message._isGiven = false;
         message.Items = 0;
         return message;
     }
@@ -73,13 +75,23 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
         _bytes = larger;
     }
 
+    /// <summary>Gives the memory to a result that lies in it. The message must not be read afterwards.</summary>
+    public ReplyBuffer GiveTo(ReadOnlySpan<byte> result)
+    {
+        if (!_bytes.AsSpan().Overlaps(result, out int start))
+            throw new ArgumentException("The result is no part of this message.", nameof(result));
+        _isGiven = true;
+        return ReplyBuffer.Adopt(_bytes, start, result.Length);
+    }
+
     /// <summary>Returns the memory to the pool. A second call does nothing.</summary>
     public void Dispose()
     {
         byte[] bytes = Interlocked.Exchange(ref _bytes, []);
         if (bytes.Length == 0)
             return;
-        ArrayPool<byte>.Shared.Return(bytes);
+        if (!_isGiven)
+            ArrayPool<byte>.Shared.Return(bytes);
         ObjectPool<WireMessage>.Return(this, PooledMax);
     }
 }

@@ -1,8 +1,11 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
 
 namespace ReplicatedState.Client.Tests.Grpc;
 
@@ -100,6 +103,48 @@ public sealed class CallStreamTests
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
 
         Assert.Equal(Delivery.Lost, (await reply).Delivery);
+    }
+
+    [Theory]
+    [InlineData(new[] { 1_000_000 }, new[] { true })]
+    [InlineData(new[] { 100 }, new[] { false })]
+    [InlineData(new[] { 40_000, 40_000 }, new[] { false, true })]
+    [InlineData(new[] { 40_000, 100 }, new[] { false, false })]
+    public async Task A_large_result_that_arrives_in_pieces_is_copied_only_to_join_them(int[] sizes, bool[] staysInMessage)
+    {
+        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1 << 20, onSilence: static () => { });
+        byte[][] results = [.. sizes.Select(RandomNumberGenerator.GetBytes)];
+        var replies = new List<Task<EndpointReply>>();
+        var batch = new List<byte>();
+        foreach (byte[] result in results)
+        {
+            Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+            replies.Add(reply.AsTask());
+            batch.AddRange(Reply(id: (ulong)replies.Count, result));
+        }
+
+        ((IMessageReceiver)stream).OnMessage(Segments.Of([.. batch], sizeOfEach: 50));
+
+        // Memory that was returned to the pool too early is overwritten here.
+        WireMessage.Copy(new ReadOnlySequence<byte>(new byte[batch.Count])).Dispose();
+        foreach ((Task<EndpointReply> reply, byte[] result, bool stays) in replies.Zip(results, staysInMessage))
+        {
+            using ReplyBuffer body = (await reply.WaitAsync(TimeSpan.FromSeconds(30))).Body;
+            Assert.True(body.Bytes.Span.SequenceEqual(result));
+            Assert.True(MemoryMarshal.TryGetArray(body.Bytes, out ArraySegment<byte> place));
+            Assert.Equal(stays, place.Offset > 0); // a copy begins its array
+        }
+    }
+
+    private static byte[] Reply(ulong id, byte[] body)
+    {
+        int size = ProtoWriter.SizeOfField(id) + ProtoWriter.SizeOfField(body.Length);
+        byte[] bytes = new byte[ProtoWriter.SizeOfFrame(size)];
+        var writer = new ProtoWriter(bytes);
+        writer.Frame(ClientProtocol.BatchItem, size);
+        writer.Field(1, id);
+        writer.Field(3, body);
+        return bytes;
     }
 
     /// <summary>Has only a length, with which a message is larger than any array.</summary>
