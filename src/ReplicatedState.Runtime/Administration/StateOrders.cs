@@ -6,6 +6,8 @@ namespace ReplicatedState.Runtime.Administration;
 /// <summary>Orders to compare the states of all replicas of a group, on the group's leader. Owned by the supervisor.</summary>
 internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
 {
+    private const string WhoIsWrong = "The leader may be the wrong one: those that differ from a majority go into quarantine.";
+
     /// <summary>Orders the hashes, and waits until every member has reported its hash or is known not to be trusted.</summary>
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica replica, GroupStatus status, long nowMs)
     {
@@ -14,12 +16,7 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
         if (status.StateComparison is { } comparison && open.HashOrders > 0 && comparison.Index > open.SnapshotIndex)
         {
             if (comparison.Differing.Count > 0)
-                return AdministrationOutcome.Refuse(
-                    AdministrationRefusal.Rejected,
-                    $"At entry {comparison.Index} of the group '{status.Name}' the states differ. "
-                    + $"Equal to that of the leader {node.Options.Name}: {Join(comparison.Equal)}. "
-                    + $"Different, or not trusted: {Join(comparison.Differing)}. "
-                    + "The leader may be the wrong one: those that differ from a majority go into quarantine.");
+                return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, Explain(comparison, status));
             if (comparison.Silent.Count == 0)
                 return AdministrationOutcome.Done(
                     $"At entry {comparison.Index} of the group '{status.Name}' all states are equal: {Join(comparison.Equal)}.",
@@ -42,6 +39,18 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
             Machine = replica.Description.Name
         }));
         return null;
+    }
+
+    /// <summary>A member that has halted or is in quarantine gives its own reason.</summary>
+    private string Explain(StateComparison comparison, GroupStatus status)
+    {
+        string[] reasons = [.. status.Peers
+            .Where(peer => peer.Distrust is not null && comparison.Differing.Contains(peer.Name))
+            .Select(static peer => $"'{peer.Name}' says: {peer.Distrust}")];
+        return $"At entry {comparison.Index} of the group '{status.Name}' not all states are equal and trusted. "
+            + $"Equal to that of the leader {node.Options.Name}: {Join(comparison.Equal)}. "
+            + $"Different, or not trusted: {Join(comparison.Differing)}. "
+            + string.Join(' ', reasons.Length < comparison.Differing.Count ? [WhoIsWrong, .. reasons] : reasons);
     }
 
     private long PauseMs(OpenOrder open) => (10L * node.Options.Raft.ElectionTimeoutMaxMs) << Math.Min(open.HashOrders - 1, 10);

@@ -102,7 +102,7 @@ public sealed class ConsensusFileTests : IDisposable
 
     [Theory]
     [InlineData("security.cluster_token: # set by the environment")]
-    [InlineData("security.cluster_token: #TODO")]
+    [InlineData("security.cluster_token: #later")]
     [InlineData("cluster_id: #################")]
     [InlineData("security.cluster_token: #Xk3abcdefghijklmn\n  security: { cluster_token: Yk3abcdefghijklmn }")]
     public void An_ordinary_comment_gets_no_warning(string keys)

@@ -37,6 +37,27 @@ public sealed class StateComparisonTests : IDisposable
     }
 
     [Fact]
+    public void A_member_that_has_halted_is_named_with_its_reason_and_not_as_diverged()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: Machines<Second>());
+        TestNode halted = cluster.Nodes.First(node => node != cluster.Leader);
+        halted.Kill();
+        halted.Machines = Machines<First>();
+        halted.Start();
+        cluster.RunUntil(() => cluster.HasOneLeader && cluster.Leader.Group()!.Peers.Any(static peer => peer.Distrust is not null));
+
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.CompareStates, group: TestCluster.Machine);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Equal(AdministrationStatus.Refused, order.Outcome!.Status);
+        Assert.Matches($"'{halted.Name}' says: .*this binary has version 1", order.Outcome.Message);
+        Assert.DoesNotContain("quarantine", order.Outcome.Message, StringComparison.Ordinal);
+
+        static MachineRegistration[] Machines<TVersion>()
+            where TVersion : ISourceVersion => [new(TestCluster.Machine, StateMachineDefinition.Of<VersionedTally<TVersion>>())];
+    }
+
+    [Fact]
     public void A_state_that_cannot_be_hashed_quarantines_no_replica()
     {
         TestCluster cluster = TestCluster.Formed(3, machines: ShapedTally<EndlessState>.Machines);
