@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using static ReplicatedState.Testing.CoreLevel.Violations;
 
 namespace ReplicatedState.Testing.CoreLevel;
 
@@ -185,12 +186,6 @@ internal sealed class AvailabilityInvariants
 
     private static bool IsBehind(LogPosition candidate, LogPosition own) =>
         candidate.Term != own.Term ? candidate.Term < own.Term : candidate.Index < own.Index;
-
-    private static void Holds(bool condition, string promise, CoreNode node, string sentence)
-    {
-        if (!condition)
-            throw new SimulationViolationException(promise, $"{node} {sentence}");
-    }
 
     /// <summary>What the observer remembers of a node since its last start.</summary>
     private sealed class Memory(int nodes)

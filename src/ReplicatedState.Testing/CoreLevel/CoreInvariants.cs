@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using static ReplicatedState.Testing.CoreLevel.Violations;
 
 namespace ReplicatedState.Testing.CoreLevel;
 
@@ -10,11 +11,8 @@ namespace ReplicatedState.Testing.CoreLevel;
 /// </summary>
 internal sealed class CoreInvariants(CommitLedger ledger, CoreNode[] nodes)
 {
-    /// <summary>Configuration entries that were in any log. Each one is compared with the one before it once.</summary>
-    private readonly HashSet<LogPosition> _configurationsSeen = [];
-
-    /// <summary>The match index that each leader last had for each member, with its term.</summary>
-    private readonly (ulong Term, ulong Match)[,] _matches = new (ulong, ulong)[nodes.Length, nodes.Length];
+    private readonly LeaderInvariants _leaders = new(ledger, nodes);
+    private readonly MembershipInvariants _members = new(ledger, nodes);
 
     /// <summary>Nodes whose log has changed its configurations in this step, whether or not their cores report it.</summary>
     private readonly bool[] _logChangedMembers = new bool[nodes.Length];
@@ -29,15 +27,15 @@ internal sealed class CoreInvariants(CommitLedger ledger, CoreNode[] nodes)
         if (status.HardState.Commit > seen.Commit)
             Committed(node, status, seen.Commit);
         if (!ReferenceEquals(status.Configuration, seen.Configuration) || _logChangedMembers[node.Number])
-            ConfigurationChanged(node, status);
+            _members.ConfigurationChanged(node, status);
         _logChangedMembers[node.Number] = false;
         ulong leaderOf = seen.LeaderOfTerm;
         if (status.Role == RaftRole.Leader)
         {
             if (leaderOf != status.HardState.Term)
-                Elected(node, status);
+                _leaders.Elected(node, status);
             leaderOf = status.HardState.Term;
-            Leads(node, status);
+            _leaders.Leads(node, status);
         }
 
         node.Seen = new CoreNode.Observation(
@@ -219,69 +217,10 @@ internal sealed class CoreInvariants(CommitLedger ledger, CoreNode[] nodes)
                 node,
                 $"reports {status.Durable} as durable, but its disk ends at {node.Durable.Last}");
         Holds(
-            status.Role is RaftRole.Follower or RaftRole.Leader || MayCampaign(node, status),
+            status.Role is RaftRole.Follower or RaftRole.Leader || MembershipInvariants.MayCampaign(node, status),
             "I9",
             node,
             $"campaigns, though it is no voter of {status.Configuration}");
-    }
-
-    /// <summary>
-    /// Whether a node may campaign. Voters may, and until a configuration is committed, so may those of the previous one.
-    /// </summary>
-    private static bool MayCampaign(CoreNode node, in CoreStatus status)
-    {
-        ConfigurationMirror mirror = node.Configurations;
-        return status.Configuration.IsVoter(node.Id)
-            || (mirror.CurrentPosition.Index > node.Seen.Commit && mirror.Previous is { } previous && previous.IsVoter(node.Id));
-    }
-
-    /// <summary>I15, and the part of I9 that concerns changes of members.</summary>
-    private void ConfigurationChanged(CoreNode node, in CoreStatus status)
-    {
-        ConfigurationMirror mirror = node.Configurations;
-        Holds(
-            status.Configuration.Equals(mirror.Current),
-            "I15",
-            node,
-            $"uses the configuration {status.Configuration}, but the latest one in its log is {mirror.Current}");
-        int uncommitted = mirror.Positions.Count(position =>
-            position.Index > ledger.LastCommitted || (position.Term != 0 && ledger.TermAt(position.Index) != position.Term));
-        Holds(uncommitted <= 1, "I15", node, $"has {uncommitted} configurations in its log that aren't committed");
-        if (mirror.Previous is { } previous && previous != Configuration.Empty && _configurationsSeen.Add(mirror.CurrentPosition))
-        {
-            Holds(
-                Majorities.AlwaysMeet(previous, mirror.Current),
-                "I9",
-                node,
-                $"appends the configuration {mirror.Current} after {previous}, although their quorums may not intersect");
-            if (status.Role == RaftRole.Leader && mirror.CurrentPosition.Term == status.HardState.Term)
-                MayChangeMembers(node, status, previous);
-        }
-    }
-
-    /// <summary>
-    /// A leader may change members only after an entry of its own term is committed (Ongaro 2015), and may only make nodes voters that have
-    /// the log.
-    /// </summary>
-    private void MayChangeMembers(CoreNode node, in CoreStatus status, Configuration previous)
-    {
-        LogPosition change = node.Configurations.CurrentPosition;
-        ulong committed = Math.Min(status.HardState.Commit, change.Index - 1);
-        Holds(
-            node.Log.TermAt(committed) == change.Term,
-            "I15",
-            node,
-            $"changes the members at {change} before it has committed an entry of its term");
-        foreach (RaftId voter in node.Configurations.Current.Voters)
-        {
-            CoreNode promoted = nodes[(int)voter.Value - 1];
-            if (previous.IsVoter(voter) || promoted.DurableHardState.Term > change.Term)
-                continue;
-            ulong stored = promoted.Durable.LastIndex;
-            Holds(
-                stored > 0 && stored + (ulong)node.Config.CaughtUpEntriesMax >= change.Index - 1,
-                "promotion", node, $"makes {voter} a voter at {change}, although its log ends at {stored}");
-        }
     }
 
     /// <summary>I4, I5 and I8.</summary>
@@ -317,88 +256,4 @@ internal sealed class CoreInvariants(CommitLedger ledger, CoreNode[] nodes)
 
     private bool IsStored(LogPosition position, Configuration configuration) =>
         Majorities.Have(configuration, id => nodes[(int)id.Value - 1].Durable.Covers(position));
-
-    private bool HasVoted(RaftId voter, RaftId candidate, ulong term)
-    {
-        HardState stored = nodes[(int)voter.Value - 1].DurableHardState;
-        return stored.Term > term || (stored.Term == term && stored.Vote == candidate);
-    }
-
-    /// <summary>I1, I3, and the part of I9 that concerns elections.</summary>
-    private void Elected(CoreNode node, in CoreStatus status)
-    {
-        ulong term = status.HardState.Term;
-        Holds(ledger.Lead(term, node.Id), "I1", node, $"leads term {term}, which another node leads or led");
-        Holds(MayCampaign(node, status), "I9", node, $"leads term {term}, though it is no voter of {status.Configuration}");
-        Holds(
-            Majorities.Have(status.Configuration, voter => HasVoted(voter, node.Id, term)),
-            "I9", node, $"leads term {term} without the stored votes of a quorum of {status.Configuration}");
-
-        // The leader needs only what was committed in earlier terms. A late winner of an old term may lack what newer terms committed.
-        ulong index = ledger.LastCommitted;
-        while (index > 0 && ledger.CommitTermAt(index) >= term)
-            index--;
-        if (index > node.Log.Base.Index)
-            Holds(
-                index <= node.Log.LastIndex && node.Log.TermAt(index) == ledger.TermAt(index),
-                "I3", node, $"leads term {term} without the committed entry {ledger.TermAt(index)}/{index}");
-    }
-
-    /// <summary>I14 and I19.</summary>
-    private void Leads(CoreNode node, in CoreStatus status)
-    {
-        foreach (CoreNode other in nodes)
-        {
-            ref (ulong Term, ulong Match) believed = ref _matches[node.Number, other.Number];
-            if (node.Core!.ProgressOf(other.Id) is not { } progress)
-            {
-                believed = default;
-                continue;
-            }
-
-            if (believed.Term == status.HardState.Term)
-                Holds(
-                    progress.Match >= believed.Match,
-                    "I14",
-                    node,
-                    $"lowers the match index of {other.Id} to {progress.Match}, after it was {believed.Match}");
-            believed = (status.HardState.Term, progress.Match);
-            Holds(
-                progress.InflightMessages <= node.Config.InflightMessagesMax,
-                "I14",
-                node,
-                $"has {progress.InflightMessages} unacknowledged Appends to {other.Id}");
-            if (other.DurableHardState.Term > status.HardState.Term || progress.Match < node.Log.Base.Index || progress.HasLostEntries)
-                continue;
-            var match = new LogPosition(progress.Match, node.Log.TermAt(progress.Match));
-            Holds(
-                other.Durable.Covers(match),
-                "I14",
-                node,
-                $"counts {match} as stored at {other.Id}, whose disk ends at {other.Durable.Last}");
-        }
-
-        if (status.HardState.Commit == status.Last.Index)
-            Holds(
-                status.UncommittedBytes == 0,
-                "I19",
-                node,
-                $"counts {status.UncommittedBytes} uncommitted bytes when everything is committed");
-    }
-
-    private static void Holds(
-        bool condition,
-        string invariant,
-        CoreNode node,
-        [System.Runtime.CompilerServices.InterpolatedStringHandlerArgument(nameof(condition))] ref ViolationText text)
-    {
-        if (!condition)
-            throw new SimulationViolationException(invariant, $"{node} {text.ToStringAndClear()}");
-    }
-
-    private static void Holds(bool condition, string invariant, CoreNode node, string sentence)
-    {
-        if (!condition)
-            throw new SimulationViolationException(invariant, $"{node} {sentence}");
-    }
 }
