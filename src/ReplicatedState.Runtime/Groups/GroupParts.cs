@@ -145,8 +145,9 @@ internal sealed class GroupParts
         Succession = new Succession(node, view, services.Peers, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
+        Defeats = new Defeats(raft);
         Yielding = new Yielding(
-            node, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp);
+            node, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp, Defeats);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
@@ -242,6 +243,8 @@ internal sealed class GroupParts
     public LogHandover Handover { get; }
 
     public Yielding Yielding { get; }
+
+    public Defeats Defeats { get; }
 
     public CommitWatch CommitWatch { get; }
 

@@ -21,7 +21,7 @@ internal sealed partial class GroupReplica
             if (message is { Kind: MessageKind.HeartbeatResponse, Reject: false })
                 message.Applied = Parts.Trust.Claim();
             else if (message.Kind == MessageKind.TimeoutNow)
-                Parts.Succession.OnTransfer(Description, message.To);
+                OnTransfer(message.To);
             Shard.Outbox.Add(message, _core);
         }
 
@@ -67,14 +67,21 @@ internal sealed partial class GroupReplica
         }
     }
 
+    private void OnTransfer(RaftId successor)
+    {
+        Parts.Succession.OnTransfer(Description, successor);
+        Parts.Defeats.OnTransfer();
+    }
+
     private void OnSoftState(SoftState state)
     {
         bool leads = state.Role == RaftRole.Leader;
         long nowMs = _core.Clock.MonotonicMs;
         Parts.Elections.OnSoftState(state, nowMs);
+        Parts.Defeats.OnSoftState(state, nowMs);
         Parts.Telemetry.OnLeaderChanged();
         Parts.Reports.Clear();
-        Parts.Succession.OnLeaderChanged(nowMs);
+        Parts.Succession.OnLeaderChanged(state.Leader, nowMs);
         Parts.Comparison.OnLeaderChanged(state.Leader);
         Parts.Completions.Leader = leads ? RaftId.None : state.Leader;
         Parts.Reads.OnLeaderChanged(leads ? state.Term : 0);

@@ -64,6 +64,30 @@ public sealed class QuarantineTests : IDisposable
     }
 
     [Fact]
+    public void A_preferred_voter_in_quarantine_is_offered_no_leadership()
+    {
+        var cluster = new TestCluster(3, raft: Raft with { ReinstallQuarantined = false });
+        TestNode preferred = cluster.Nodes[^1];
+        preferred.Machines = [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<DivergingTally>())];
+        preferred.Options = preferred.Options with { Raft = preferred.Options.Raft with { Priority = 5 } };
+        cluster.Nodes.ForEach(static node => node.Start());
+        var admin = new ClusterAdmin(preferred.Running!);
+        admin.SetDrained(true);
+        cluster.RunUntil(() => cluster.IsSettled && !preferred.Leads());
+        DivergingTally.Divergence = 1;
+        Add(cluster, 1);
+        cluster.RunUntil(() => preferred.Group()!.Quarantine is not null);
+
+        admin.SetDrained(false);
+
+        for (int ms = 0; ms < 10 * Raft.ElectionTimeoutMaxMs; ms += 10)
+        {
+            cluster.RunFor(10);
+            Assert.True(cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Core.Status.TransferTarget.IsNone);
+        }
+    }
+
+    [Fact]
     public void The_other_members_keep_serving_and_the_leader_reports_the_quarantine()
     {
         TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, Raft with { ReinstallQuarantined = false });

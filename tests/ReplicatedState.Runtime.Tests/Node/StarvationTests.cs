@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
 namespace ReplicatedState.Runtime.Tests.Node;
@@ -61,7 +62,38 @@ public sealed class StarvationTests
     }
 
     [Fact]
-    public void Leadership_circles_ever_slower_if_every_leader_starves()
+    public void A_follower_that_starves_and_then_gets_leadership_hands_it_over()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode starved = cluster.Nodes.First(static node => !node.Leads());
+        starved.IsThreadPoolWaiting = true;
+        cluster.RunFor(2 * TimeoutMs);
+        cluster.Leader.Carry(GroupOperationKind.TransferLeadership, starved.Name);
+        cluster.RunUntil(() => starved.Leads());
+
+        cluster.RunFor(2 * TimeoutMs);
+
+        Assert.NotSame(starved, cluster.Leader);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Leadership_reaches_the_only_node_that_does_not_starve(int follower)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode healthy = cluster.Nodes.Where(static node => !node.Leads()).ElementAt(follower);
+
+        cluster.Nodes.ForEach(node => node.IsThreadPoolWaiting = node != healthy);
+
+        cluster.RunUntil(() => healthy.Leads(), 4 * TimeoutMs);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Leadership_circles_ever_slower_if_every_leader_starves(bool followersToo)
     {
         TestCluster cluster = TestCluster.Formed(3);
         cluster.RunFor(500);
@@ -69,25 +101,11 @@ public sealed class StarvationTests
 
         for (int i = 0; i < 1000; i++)
         {
-            cluster.Nodes.ForEach(static node => node.IsThreadPoolWaiting = node.Leads());
+            cluster.Nodes.ForEach(node => node.IsThreadPoolWaiting = followersToo || node.Leads());
             cluster.RunFor(TimeoutMs / 5);
         }
 
         // Each of three nodes can yield six times in 200 timeouts: 4 + 8 + 16 + 32 + 64 of them lie between.
         Assert.InRange(cluster.Nodes.Max(static node => node.Group()!.Term) - term, 3UL, 18UL);
-    }
-
-    [Fact]
-    public void Leadership_does_not_circle_while_all_nodes_starve()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        cluster.RunFor(500);
-        ulong term = cluster.Leader.Group()!.Term;
-
-        foreach (TestNode node in cluster.Nodes)
-            node.IsThreadPoolWaiting = true;
-        cluster.RunFor(20 * TimeoutMs);
-
-        Assert.Equal(term + 1, cluster.Leader.Group()!.Term);
     }
 }

@@ -23,9 +23,14 @@ internal sealed class Succession(
     private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
     private long _leadsSinceMs;
     private bool _isLeaving;
+    private RaftId _predecessor;
 
     /// <summary>Why this node began a transfer. The core tells the successor later, and gives up after an election timeout.</summary>
     private (string Reason, long UntilMs)? _begun;
+
+    /// <summary>Whether this node is being removed. As a leader, it would hand over at once.</summary>
+    public bool IsBeingRemoved =>
+        view.State.Members.TryGetValue(node.Identity.RaftId, out Member? own) && own.Standing == MemberStanding.Leaving;
 
     /// <inheritdoc cref="ApplyLag.OnClaim"/>
     public void OnClaim(RaftId member, ulong index)
@@ -45,8 +50,10 @@ internal sealed class Succession(
     public bool HasReports(long nowMs) => nowMs - _leadsSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>The role or the leader has changed.</summary>
-    public void OnLeaderChanged(long nowMs)
+    public void OnLeaderChanged(RaftId leader, long nowMs)
     {
+        if (!leader.IsNone && leader != node.Identity.RaftId)
+            _predecessor = leader;
         _leadsSinceMs = nowMs;
         _graveLag.Clear();
         _begun = null;
@@ -128,6 +135,11 @@ internal sealed class Succession(
     /// <summary>Transfers leadership to a voter that is up and trusted, and takes entries if that matters.</summary>
     public bool TransferToFit(string reason, bool mustTakeEntries, long nowMs) =>
         Note(StepDown(voter => IsFit(voter, mustTakeEntries, nowMs)), reason);
+
+    /// <summary>Transfers leadership to a fit voter, if possible not to the last leader, which may have yielded it too.</summary>
+    public bool TransferOnward(string reason, long nowMs) =>
+        Note(StepDown(voter => voter != _predecessor && IsFit(voter, mustTakeEntries: true, nowMs)), reason)
+        || TransferToFit(reason, mustTakeEntries: true, nowMs);
 
     /// <summary>Transfers leadership to a drained voter. It passes leadership back, unless it can see this node's trouble.</summary>
     public bool TransferToDrained(string reason, ulong applied, long nowMs) => Note(

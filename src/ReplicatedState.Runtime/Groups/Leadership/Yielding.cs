@@ -21,7 +21,8 @@ internal sealed class Yielding(
     MachineLoans loans,
     SnapshotInstallation installation,
     CommitWatch commits,
-    CatchingUp catchingUp)
+    CatchingUp catchingUp,
+    Defeats defeats)
 {
     /// <summary>Callers have given up by then, so they don't repeat a query that never ends on the next leader.</summary>
     private const long CallMsMax = 30_000;
@@ -47,9 +48,10 @@ internal sealed class Yielding(
     public void Look(long nowMs)
     {
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
-        core.WaivesPriority = node.IsDrained || space.IsLow || machine.WhyHalted is not null || Hangs || LacksVersion
+        core.WaivesPriority = node.IsDrained || space.IsLow || machine.HaltReason is not null || Hangs || LacksVersion
             || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs)
-            || (node.Options.Raft.Priority > 0 && _waiver.Holds(nowMs)); // a waiver keeps the group awake
+            || (node.Options.Raft.Priority > 0 // a waiver keeps the group awake
+                && (_waiver.Holds(nowMs) || defeats.IsRecent(nowMs) || succession.IsBeingRemoved));
         // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs)
             && !succession.TransferToFit(DiskIsFull, mustTakeEntries: true, nowMs))
@@ -97,22 +99,21 @@ internal sealed class Yielding(
 
     /// <summary>
     /// All replicas may hang or starve, and leadership must not circle. So a node that hung before it led yields only to a voter that has
-    /// applied more. No report shows starvation, so a node that starved before it led keeps leading.
+    /// applied more. No report shows starvation, so a starved node yields to any fit voter.
     /// </summary>
     private void YieldWhereHung(long nowMs)
     {
-        bool hangs = Hangs;
-        _hungAsFollower = hangs && (_hungAsFollower || core.Role != RaftRole.Leader);
         bool machineHangs = loans.CallMs > CallMsMax;
+        _hungAsFollower = machineHangs && (_hungAsFollower || core.Role != RaftRole.Leader);
 
-        // If the load of leading starves every node in turn, the waiver slows the circle down.
-        if (!IsDue(machineHangs || (hangs && !_hungAsFollower && !_waiver.Holds(nowMs)), ref _nextWhereHungMs, nowMs))
+        // If every node starves, at once or in turn, the waiver slows the circle down.
+        if (!IsDue(machineHangs || (node.IsStarved && !_waiver.Holds(nowMs)), ref _nextWhereHungMs, nowMs))
             return;
         string reason = node.IsStarved ? "its thread pool is starved" : "its machine hangs";
         ulong applied = core.Status.Applied;
         bool yields = _hungAsFollower
             ? succession.TransferToApplied(applied + 1, reason, nowMs)
-            : succession.TransferToFit(reason, mustTakeEntries: true, nowMs);
+            : succession.TransferOnward(reason, nowMs);
         if (yields || (machineHangs && succession.TransferToDrained(reason, _hungAsFollower ? applied + 1 : applied, nowMs)))
             _waiver.OnYield(nowMs);
     }
