@@ -274,6 +274,7 @@ internal sealed class MembershipOrders(
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
         greetings.NewcomerNamed(name) is { } greeting
+        && (greetings.HasStreamFrom(greeting.Node) || peers.Find(greeting.Node) is { IsConnected: true })
         && !cluster.Members.ContainsKey(greeting.Node)
         && !cluster.Removed.Contains(greeting.Node)
             ? greeting
@@ -283,6 +284,8 @@ internal sealed class MembershipOrders(
         AdministrationRefusal.NodeNotSeen,
         greetings.Latest.Any(heard => heard.Name == name && cluster.Removed.Contains(heard.Node))
             ? $"The node called '{name}' was removed. Empty its data directory, and start it with members of this cluster as its peers."
+            : greetings.NewcomerNamed(name) is not null
+            ? $"The node called '{name}' was heard of, but isn't connected: start it, or see its log."
             : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
                 + "and to name members of this cluster as its peers.");
 

@@ -85,6 +85,13 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
             return _newcomers.TryGetValue(name, out RaftId id) && _heard[id] is { Cluster: null } last && last.Name == name ? last : null;
     }
 
+    /// <summary>Whether a node has a stream open to this one. Its greeting stays after it has stopped.</summary>
+    public bool HasStreamFrom(RaftId other)
+    {
+        lock (_gate)
+            return _claims.GetValueOrDefault(other) is { HasStreams: true };
+    }
+
     /// <summary>
     /// The last node that connected under a member's name with another id, and was refused for it; null if there was none.
     /// </summary>

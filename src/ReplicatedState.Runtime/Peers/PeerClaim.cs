@@ -7,6 +7,7 @@ namespace ReplicatedState.Runtime.Peers;
 internal sealed class PeerClaim(string address)
 {
     private volatile bool _isOver;
+    private int _streams;
 
     /// <summary>The address that the node has named as its own.</summary>
     public string Address => address;
@@ -17,4 +18,11 @@ internal sealed class PeerClaim(string address)
         get => _isOver;
         set => _isOver = value;
     }
+
+    /// <summary>Whether the node has a stream open to this one.</summary>
+    public bool HasStreams => Volatile.Read(ref _streams) > 0;
+
+    public void OnStreamOpened() => Interlocked.Increment(ref _streams);
+
+    public void OnStreamClosed() => Interlocked.Decrement(ref _streams);
 }

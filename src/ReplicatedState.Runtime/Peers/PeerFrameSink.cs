@@ -24,6 +24,7 @@ internal sealed class PeerFrameSink(
     : IFrameSink
 {
     private bool _knownAsMember;
+    private bool _isClosed;
 
     /// <inheritdoc/>
     public void OnFrame(ReadOnlySequence<byte> frame)
@@ -79,6 +80,8 @@ internal sealed class PeerFrameSink(
     /// <inheritdoc/>
     public void OnClosed()
     {
-        // The stream's frames are in the mailboxes already. Its end needs no handling, because timeouts detect a node that is gone.
+        // The groups needn't know, because their timeouts detect a node that is gone.
+        if (!Interlocked.Exchange(ref _isClosed, true))
+            claim.OnStreamClosed();
     }
 }

@@ -64,7 +64,8 @@ internal sealed class StreamReceiver(
             return false;
         }
 
-        sink = new PeerFrameSink(node, view, peers, handshake, router, from, claim!, proof);
+        claim!.OnStreamOpened();
+        sink = new PeerFrameSink(node, view, peers, handshake, router, from, claim, proof);
         return true;
     }
 }

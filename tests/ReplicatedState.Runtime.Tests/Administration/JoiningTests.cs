@@ -35,6 +35,30 @@ public sealed class JoiningTests
         cluster.AssertAllCallsEnded();
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void An_addition_waits_for_a_newcomer_that_has_stopped_and_takes_its_next_identity(int founders)
+    {
+        TestCluster cluster = TestCluster.Formed(founders);
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        cluster.RunFor(1_000);
+        newcomer.Kill();
+        cluster.RunFor(100);
+
+        TestNode.Order brief = cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 1_000);
+        cluster.RunUntil(() => brief.Outcome is not null);
+        Assert.Contains("was heard of, but isn't connected", brief.Outcome!.Message, StringComparison.Ordinal);
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name);
+        cluster.RunFor(2_000);
+        newcomer.Wipe();
+        newcomer.Start();
+
+        Done(cluster, order);
+        Assert.Equal(founders + 1, VotersOf(cluster, TestCluster.Machine));
+    }
+
     [Fact]
     public void A_member_that_missed_an_addition_catches_up_when_the_new_node_leads()
     {
@@ -232,8 +256,9 @@ public sealed class JoiningTests
         (TestNode founder, TestNode newcomer) = (cluster.Nodes[0], cluster.AddNewcomer());
         newcomer.Start();
         cluster.RunFor(1_000);
-        newcomer.Kill();
         founder.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 1_000);
+        cluster.RunUntil(() => founder.Running!.Status.Members.Count == 2);
+        newcomer.Kill();
         cluster.RunFor(3_000);
         founder.Kill();
         founder.Machines = TicketCalls.Machines<Tickets>("other");

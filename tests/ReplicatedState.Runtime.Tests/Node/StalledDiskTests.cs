@@ -1,5 +1,7 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Tests.Administration;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -57,6 +59,23 @@ public sealed class StalledDiskTests
         Assert.InRange(stalled.Running!.RunningParts.Storage.Waiting, 1, 12);
         stalled.Actors.Release();
         cluster.RunUntil(() => cluster.IsSettled && cluster.Nodes.All(node => node.Group()!.Term == stalled.Group()!.Term));
+    }
+
+    [Fact]
+    public void A_removal_waits_while_a_voter_that_the_rest_would_need_stores_nothing()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        followers[0].Actors.Hold(static name => name == "storage");
+        MembershipSteps.Add(cluster, "a", 1);
+        cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
+
+        TestNode.Order removal = cluster.Leader.Administer(AdministrationAction.RemoveMember, followers[1].Name);
+        cluster.RunFor(2000);
+
+        MembershipSteps.Add(cluster, "a", 1);
+        followers[0].Actors.Release();
+        MembershipSteps.Done(cluster, removal);
     }
 
     [Theory]
