@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
@@ -21,7 +20,7 @@ namespace ReplicatedState.Runtime.Node;
 /// The node has no threads of its own: its parts are actors that the given scheduler runs. Calls are passed to <see cref="Submit"/> from
 /// any thread and end on a thread of the node. A node is started once and stopped once.
 /// </remarks>
-public sealed class ReplicatedNode : IRequestSink, IDisposable
+public sealed partial class ReplicatedNode : IRequestSink, IDisposable
 {
     private volatile NodeOptions _options;
     private readonly NodeServices _services;
@@ -29,7 +28,6 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     private readonly Lock _gate = new();
     private readonly List<Action> _whenStopped = [];
     private long _startedAtMs;
-    private MemberList _memberList = new(SystemState.Empty, "");
     private volatile NodeParts? _parts;
     private volatile NodeState _state = NodeState.Created;
 
@@ -76,35 +74,11 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
     /// <summary>Called like <see cref="OnLeadershipChanged"/> for snapshots and quarantines.</summary>
     internal Action<ReplicaChange>? OnReplicaChanged { get; set; }
 
+    /// <summary>Called like <see cref="OnLeadershipChanged"/> when the node learns of a forced recovery that it has missed.</summary>
+    internal Action? OnSupersededChanged { get; set; }
+
     /// <summary>Why the node stopped itself; null if it didn't.</summary>
     public NodeFailure? Failure => _parts?.Node.Failure;
-
-    /// <summary>The node's current status. Any thread.</summary>
-    public NodeStatus Status => Describe(AllGroups, refreshes: true);
-
-    /// <summary>
-    /// The status as the groups last published it, with their present roles, terms and leaders. It waits for no shard, so the node's
-    /// callbacks may read it.
-    /// </summary>
-    internal NodeStatus LastStatus => Describe(AllGroups, refreshes: false);
-
-    /// <summary>Null before the node has started.</summary>
-    internal Peers.ClientAddresses? ClientAddresses => _parts?.ClientAddresses;
-
-    /// <inheritdoc/>
-    public string MemberAddresses
-    {
-        get
-        {
-            SystemState cluster = _parts?.View.State ?? SystemState.Empty;
-            MemberList known = Volatile.Read(ref _memberList);
-            if (!ReferenceEquals(known.Cluster, cluster))
-                Volatile.Write(
-                    ref _memberList,
-                    known = new MemberList(cluster, string.Join(',', cluster.Members.Values.Select(static member => member.PeerAddress))));
-            return known.Addresses;
-        }
-    }
 
     /// <inheritdoc/>
     NodeIdentity? IRequestSink.Identity => _parts?.Node.Identity;
@@ -271,28 +245,12 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         return formatted;
     }
 
-    private ReadOnlySpan<GroupReplica> AllGroups => _parts is { } parts ? parts.Groups.All : [];
-
-    /// <summary><see cref="LastStatus"/> with one group only, or with none if it doesn't run here.</summary>
-    internal NodeStatus LastStatusOf(GroupId group) => Describe(_parts?.Groups.Find(group) is { } one ? [one] : [], refreshes: false);
-
-    private NodeStatus Describe(ReadOnlySpan<GroupReplica> groups, bool refreshes) => _parts is { } parts
-        ? NodeStatuses.Of(parts, StateOf(parts.Node), _services.Clock.MonotonicMs - _startedAtMs, groups, refreshes)
-        : new NodeStatus(_state, null, _options.ClusterLabel, null, [], [], 0, false, 0, 0);
-
-    private NodeState StateOf(NodeContext node)
-    {
-        NodeState state = _state;
-        if (node.Failure is not null)
-            return NodeState.Failed;
-        return state == NodeState.Waiting && node.Identity.ClusterGuid is not null ? NodeState.Running : state;
-    }
-
     private void Announce(NodeParts parts)
     {
         parts.View.Changed += _ => OnRecordsChanged?.Invoke();
         parts.Node.LeadershipChanged += group => OnLeadershipChanged?.Invoke(group);
         parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
+        parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();
         parts.Node.Stopping += () =>
         {
             foreach (GroupReplica replica in parts.Groups.All)
@@ -309,24 +267,8 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
 
     private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
 
-    /// <summary>Whether this node leads a machine, as far as it knows. Any thread.</summary>
-    internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
-
-    /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
-    internal bool Serves(string? machine) => Serving(machine) is not null;
-
-    /// <summary>The replica that answers this process's queries of a machine without calls; null if there is none. Any thread.</summary>
-    internal GroupReplica? TakingQueries(string? machine) =>
-        Serving(machine) is { } replica && _state != NodeState.Stopping && !_parts!.Node.IsStopped ? replica : null;
-
     /// <summary>Has the leader confirm a barrier. It ends with a reply in any case. Any thread.</summary>
     internal void Confirm(GroupReplica replica, QueryBarrier barrier) => _parts!.Calls.Post(replica, barrier);
-
-    private GroupReplica? Serving(string? machine)
-    {
-        GroupReplica? replica = _parts is { Supervisor: { IsRemoved: false, Superseded: null } } parts ? parts.Groups.Find(machine) : null;
-        return replica?.LastStatus is { Leader.IsNone: false, HasCaughtUp: true, HaltReason: null, Quarantine: null } ? replica : null;
-    }
 
     /// <summary>Closes everything when all shards are done, on the last one's thread.</summary>
     private void OnClosed()
@@ -345,6 +287,4 @@ public sealed class ReplicatedNode : IRequestSink, IDisposable
         foreach (Action callback in callbacks)
             callback();
     }
-
-    private sealed record MemberList(SystemState Cluster, string Addresses);
 }

@@ -32,6 +32,9 @@ internal sealed class Supervisor(
     private IWakeHandle? _wake;
     private string? _waitReason;
 
+    /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> begins or ends.</summary>
+    public event Action? SupersededChanged;
+
     /// <inheritdoc/>
     public string Name => "supervisor";
 
@@ -90,7 +93,10 @@ internal sealed class Supervisor(
             quiescence.Look(now, _lookIntervalMs);
             peers.Look();
             formation.Look(now);
+            bool wasSuperseded = Superseded is not null;
             Volatile.Write(ref _waitReason, formation.WaitReason ?? members.Look(now));
+            if (wasSuperseded != (Superseded is not null))
+                SupersededChanged?.Invoke();
             groups.Look();
             reconciler.Look(now);
             administrator.Look(now);

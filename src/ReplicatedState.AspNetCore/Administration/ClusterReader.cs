@@ -57,7 +57,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <exception cref="AdministrationRefusedException">The node has no group with the name.</exception>
     public LeadershipInfo Leadership(string? group)
     {
-        NodeStatus status = node.Status;
+        NodeStatus status = node.StatusOf(group ?? MainGroup) ?? node.Status;
         return LeadershipOf(status, Find(status, group));
     }
 

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.AspNetCore.Administration;
 
@@ -31,10 +32,11 @@ internal static class ConsensusHeaders
 
     private static void Write(HttpContext context)
     {
-        NodeStatus status = context.RequestServices.GetRequiredService<ReplicatedNode>().Status;
+        ReplicatedNode node = context.RequestServices.GetRequiredService<ReplicatedNode>();
         IQueryCollection query = context.Request.Query;
         string? named = query.ContainsKey("group") ? query["group"] : query["machine"];
-        GroupStatus? group = status.Groups.FirstOrDefault(running => running.Name == named) ?? GroupSelection.Main(status.Groups);
+        NodeStatus status = node.StatusOf(named) ?? node.StatusOf(null) ?? node.StatusOf(SystemMachine.MachineName) ?? node.Status;
+        GroupStatus? group = GroupSelection.Main(status.Groups);
         LeadershipInfo leadership = ClusterReader.LeadershipOf(status, group);
         IHeaderDictionary headers = context.Response.Headers;
         headers["X-Consensus-Node-ID"] = Encode(context.RequestServices.GetRequiredService<NodeConfiguration>().NodeName);

@@ -41,6 +41,7 @@ internal sealed class ClusterFeed : IHostedService
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);
+        node.OnSupersededChanged = () => TellOfStalls(node);
         node.OnReplicaChanged = change => events.OnReplicaChanged(configuration.NodeName, change);
         lifetime.ApplicationStarted.Register(() => events.Emit(ConsensusEventKind.NodeStarted, configuration.NodeName));
         lifetime.ApplicationStopping.Register(() =>

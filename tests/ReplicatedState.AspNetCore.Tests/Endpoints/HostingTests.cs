@@ -191,6 +191,35 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
+    public async Task Asking_for_leadership_does_not_describe_every_instance()
+    {
+        Assert.InRange(await BytesAsync(instances: 60), 0, await BytesAsync(instances: 2) + 200);
+
+        async Task<long> BytesAsync(int instances)
+        {
+            HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+            ReplicatedStateBuilder machines = builder.AddReplicatedState(Configure);
+            for (int i = 0; i < instances; i++)
+                machines.AddStateMachine<Counter>($"counter-{i}");
+            using IHost host = builder.Build();
+            await host.StartAsync();
+            Runtime.Node.ReplicatedNode node = host.Services.GetRequiredService<Runtime.Node.ReplicatedNode>();
+            await Eventually.HoldsAsync("all groups", () => Task.FromResult(node.Status.Groups.Count > instances), () => "");
+            IConsensusService consensus = host.Services.GetRequiredService<IConsensusService>();
+            long least = long.MaxValue;
+            for (int i = 0; i < 20; i++)
+            {
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                Assert.True(consensus.IsLeader);
+                least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            }
+
+            await host.StopAsync();
+            return least;
+        }
+    }
+
+    [Fact]
     public async Task Parallel_test_servers_have_separate_clusters()
     {
         await using WebApplication first = await StartTestServerAsync();

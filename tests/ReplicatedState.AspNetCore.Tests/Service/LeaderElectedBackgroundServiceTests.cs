@@ -93,6 +93,27 @@ public sealed class LeaderElectedBackgroundServiceTests
     }
 
     [Fact]
+    public async Task Work_ends_without_a_health_check_when_the_node_learns_of_a_forced_recovery()
+    {
+        var events = new ConcurrentQueue<string>();
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["health.check_interval"] = "1d");
+        using var work = new Work(trio.Leader.Consensus, "n1", events);
+        await work.StartAsync(CancellationToken.None);
+        await trio.Leader.HoldsAsync("the work", () => HasAsync("n1 works"));
+
+        await trio.Leader.HoldsAsync("the end of the work", () =>
+        {
+            // A lane that opens late would take the mark back.
+            trio.Leader.Get<Runtime.Node.ReplicatedNode>().RunningParts.Peers.All[0].IsOfLaterEpoch = true;
+            return HasAsync("n1 ends");
+        });
+        await work.StopAsync(CancellationToken.None);
+
+        Task<bool> HasAsync(string text) => Task.FromResult(events.Any(seen => seen.StartsWith(text, StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task A_watcher_that_saw_a_stall_between_two_health_checks_learns_of_its_end()
     {
         await using var trio = new ObservedTrio();
