@@ -9,7 +9,7 @@ internal sealed class Peer : IDisposable
 {
     private const int SilenceMs = 2000;
 
-    private readonly Lock _gate = new();
+    private readonly Lock[] _gates = [new(), new(), new()];
     private IPeerLink? _link;
     private Greeting? _greeting;
     private string? _trouble;
@@ -124,7 +124,7 @@ internal sealed class Peer : IDisposable
     /// <summary>Resets the backoff of dialling: the node has dialled this one, so it can be dialled too.</summary>
     public void Encourage()
     {
-        lock (_gate)
+        lock (_gates[(int)Lane.Control])
         {
             if (!_disposed)
                 _link?.Encourage();
@@ -134,9 +134,11 @@ internal sealed class Peer : IDisposable
     /// <summary>Sends a frame and takes ownership of it; false if it wasn't sent.</summary>
     public bool TrySend(Lane lane, FrameBuffer frame)
     {
-        lock (_gate)
+        // A link may encrypt and write on the sender's thread, and heartbeats shouldn't wait for that in another lane.
+        IPeerLink? link = _link;
+        lock (_gates[(int)(link is IIndependentLanes ? lane : Lane.Control)])
         {
-            if (!_disposed && _link is { } link)
+            if (!_disposed && link is not null)
                 return link.TrySend(lane, frame);
         }
 
@@ -147,11 +149,14 @@ internal sealed class Peer : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_gate)
+        if (Interlocked.Exchange(ref _disposed, true))
+            return;
+
+        // Waits for the sends that are under way.
+        foreach (Lock gate in _gates)
         {
-            if (_disposed)
-                return;
-            Volatile.Write(ref _disposed, true);
+            gate.Enter();
+            gate.Exit();
         }
 
         _link?.Dispose();

@@ -8,7 +8,7 @@ namespace ReplicatedState.Transport.Peers;
 /// The three lanes to one peer. Over gRPC, control and bulk share a connection by default. Snapshots always have a separate one, so that
 /// they don't delay heartbeats.
 /// </summary>
-internal sealed class PeerLink : IPeerLink
+internal sealed class PeerLink : IIndependentLanes
 {
     private readonly NodeDialler[] _nodes;
     private readonly LaneSender[] _lanes;

@@ -42,6 +42,24 @@ public sealed class DistanceTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_steady_stream_of_reads_of_bounded_staleness_never_waits_for_the_leader(bool atLeader)
+    {
+        TestCluster cluster = Distant();
+        TestNode node = cluster.Nodes.First(candidate => candidate.Leads() == atLeader);
+        TestCall first = node.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => first.IsComplete);
+
+        for (int ms = 0; ms < 2000; ms += 5)
+        {
+            TestCall read = node.Query(Tally.TotalOf("a"), ReadConsistency.BoundedStaleness(TimeSpan.FromMilliseconds(500)));
+            cluster.RunFor(5);
+            Assert.True(IsDone(read), $"A read waits after {ms} ms.");
+        }
+    }
+
+    [Theory]
     [InlineData(3, true, 1)]
     [InlineData(3, false, 1)]
     [InlineData(5, true, 1)]

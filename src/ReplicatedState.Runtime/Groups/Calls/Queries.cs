@@ -22,6 +22,8 @@ internal sealed partial class Queries(
     CursorTable cursors,
     Completions completions)
 {
+    private long _refreshedAtMs = long.MinValue;
+
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
     {
@@ -34,6 +36,7 @@ internal sealed partial class Queries(
                 break;
             case ConsistencyLevel.BoundedStaleness when IsFresh(consistency.MaxStalenessMs):
                 pending.AddRecent(query, needsWorker: false);
+                RefreshEarly(consistency.MaxStalenessMs);
                 break;
             case ConsistencyLevel.Local:
             case ConsistencyLevel.Session when consistency.Token.Index <= machine.Applied:
@@ -141,6 +144,16 @@ internal sealed partial class Queries(
         core.StateIsFreshAsOfMs is { } asOf
         && core.Clock.MonotonicMs - asOf + node.Options.Raft.TickMs <= maxStalenessMs
         && machine.Applied >= core.Status.Applied;
+
+    /// <summary>Asks the leader when half of a bound has passed, so that a steady stream of queries never waits for the answer.</summary>
+    private void RefreshEarly(int maxStalenessMs)
+    {
+        long nowMs = core.Clock.MonotonicMs;
+        if (nowMs - Math.Max(core.StateIsFreshAsOfMs ?? nowMs, _refreshedAtMs) <= (maxStalenessMs - node.Options.Raft.TickMs) / 2)
+            return;
+        _refreshedAtMs = nowMs;
+        pending.AskForIndex(core);
+    }
 
     /// <summary>
     /// Runs a query with a paged result. The machine produces the whole result at once, as for any query. The client fetches the pages
