@@ -68,7 +68,7 @@ public sealed partial class ZoneTreeLogStore
             // The last process may have ended between a compaction and its merge.
             store._mergedBytes = store._files.BytesOf(store.MergedFiles);
             long replayedBytes = store.ReplayedBytes();
-            store._segmentBytes = Math.Max(store._segmentBytes, replayedBytes);
+            store._segmentBytes = replayedBytes; // the check has counted the merged rows too
             store._compactedSinceMerge = Math.Max(store._mergedBytes, replayedBytes) > 2 * store._countedBytes;
             if (store._options.MergeOnOpen)
                 store.MergeAll();

@@ -27,10 +27,8 @@ internal sealed partial class EventLog
     /// </summary>
     public const int EmittedBytesMax = 1024 * 1024;
 
-    private const int BufferKeptMax = 64 * 1024;
     private readonly List<(uint Id, int End)> _emitted = [];
-    private ArrayBufferWriter<byte> _bytesEmitted = new();
-    private ArrayBufferWriter<byte> _encoding = new();
+    private RequestBuffer? _bytesEmitted;
     private LoggedEvent[] _ring = [];
     private int _first;
     private int _count;
@@ -46,7 +44,7 @@ internal sealed partial class EventLog
     public EventOffset End { get; private set; }
 
     /// <summary>The encoded values of the running command's events, concatenated.</summary>
-    public ReadOnlySpan<byte> Emitted => _bytesEmitted.WrittenSpan;
+    public ReadOnlySpan<byte> Emitted => _bytesEmitted is null ? default : _bytesEmitted.Written.Span;
 
     private ref LoggedEvent this[int at] => ref _ring[(_first + at) & (_ring.Length - 1)];
 
@@ -57,20 +55,21 @@ internal sealed partial class EventLog
     {
         // Encoded into a separate buffer: a command may catch an exception from here or from the encoding and continue, and no part of the
         // refused event may remain.
-        Empty(ref _encoding);
-        var writer = new MessagePackWriter(_encoding);
+        using RequestBuffer encoding = RequestBuffer.Rent();
+        var writer = new MessagePackWriter(encoding);
         if (!machine.WriteEvent(value, machineVersion, ref writer, out uint id))
             return;
         writer.Flush();
-        int bytes = _bytesEmitted.WrittenCount + _encoding.WrittenCount;
+        ReadOnlySpan<byte> encoded = encoding.Written.Span;
+        int bytes = Emitted.Length + encoded.Length;
         if (_emitted.Count == EmittedCountMax)
             throw new CommandRejectedException("too_many_events", $"A command may emit {EmittedCountMax} events.");
         if (bytes > EmittedBytesMax)
             throw new CommandRejectedException(
                 "too_many_events",
-                $"The events of a command may have {EmittedBytesMax} bytes together, and with one of {_encoding.WrittenCount} bytes more "
+                $"The events of a command may have {EmittedBytesMax} bytes together, and with one of {encoded.Length} bytes more "
                 + $"these would have {bytes}.");
-        _bytesEmitted.Write(_encoding.WrittenSpan);
+        (_bytesEmitted ??= RequestBuffer.Rent()).Write(encoded);
         _emitted.Add((id, bytes));
     }
 
@@ -83,7 +82,7 @@ internal sealed partial class EventLog
         foreach ((uint id, int end) in _emitted)
         {
             EventOffset offset = End.Index == index ? End : new EventOffset(index, 0);
-            Add(new LoggedEvent(offset, timeMs, id, _bytesEmitted.WrittenSpan[start..end].ToArray()));
+            Add(new LoggedEvent(offset, timeMs, id, Emitted[start..end].ToArray()));
             start = end;
         }
 
@@ -94,15 +93,8 @@ internal sealed partial class EventLog
     public void Rollback()
     {
         _emitted.Clear();
-        Empty(ref _bytesEmitted);
-    }
-
-    private static void Empty(ref ArrayBufferWriter<byte> buffer)
-    {
-        if (buffer.Capacity > BufferKeptMax)
-            buffer = new ArrayBufferWriter<byte>();
-        else
-            buffer.ResetWrittenCount();
+        _bytesEmitted?.Dispose();
+        _bytesEmitted = null;
     }
 
     private void Add(in LoggedEvent added)

@@ -27,6 +27,7 @@ internal sealed partial class BackupSchedule(
     private readonly IBackupTarget? _target = TargetOf(configuration.Options.Backup, registered);
     private volatile BackupSummary? _newest;
     private volatile bool _isFailing;
+    private BackupCatalog? _catalog;
     private long? _dueSinceMs;
     private long _listAtMs;
     private long _retryAtMs;
@@ -109,7 +110,7 @@ internal sealed partial class BackupSchedule(
         if (!hasTurn && clock.MonotonicMs < _listAtMs)
             return;
         _listAtMs = RepeatAtMs;
-        var catalog = new BackupCatalog(target);
+        BackupCatalog catalog = _catalog ??= new BackupCatalog(target);
         List<ListedBackup> own =
             [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
         // A backup by a clock that was far ahead must not suspend the schedule.

@@ -110,7 +110,7 @@ internal sealed class CallerAuthentication(
             return (found, "");
         if (_tokens is null)
             return (null, "This node doesn't know the API key.");
-        (string? subject, AccessRole role, string problem) = await _tokens.ValidateAsync(credential).ConfigureAwait(false);
+        (string? subject, AccessRole role, string problem) = await _tokens.ValidateAsync(credential, hash).ConfigureAwait(false);
         if (subject is null)
             return (null, problem);
         return (new Caller(subject, Highest(role, UserNamed(subject))), "");

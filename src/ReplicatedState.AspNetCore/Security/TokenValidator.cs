@@ -13,6 +13,8 @@ internal sealed partial class TokenValidator
     private readonly JsonWebTokenHandler _handler = new() { MapInboundClaims = false };
     private readonly TokenValidationParameters _parameters;
     private readonly TokenIssuer? _issuer;
+    private readonly ReloadedFiles<SecurityKey[]>? _fileKeys;
+    private readonly AcceptedTokens _accepted = new();
     private readonly string _roleClaim;
     private readonly ILogger _logger;
     private string? _issuerProblem;
@@ -34,13 +36,15 @@ internal sealed partial class TokenValidator
         if (_issuer is not null)
             return;
         string path = section.JwtKeyFile;
-        var keys = new ReloadedFiles<SecurityKey[]>(
+        _fileKeys = new ReloadedFiles<SecurityKey[]>(
             [path], () => TokenKeyFile.Read(path), TimeProvider.System, problem => LogNotReloaded(logger, problem));
-        _parameters.IssuerSigningKeyResolver = (_, _, _, _) => keys.Current;
+        _parameters.IssuerSigningKeyResolver = (_, _, _, _) => _fileKeys.Current;
     }
 
     /// <summary>Returns the subject and role of a token, or why it isn't accepted.</summary>
-    public async Task<(string? Subject, AccessRole Role, string Problem)> ValidateAsync(string token)
+    /// <param name="token">The token.</param>
+    /// <param name="hash">Its SHA-256.</param>
+    public async ValueTask<(string? Subject, AccessRole Role, string Problem)> ValidateAsync(string token, byte[] hash)
     {
         BaseConfiguration? document = null;
         if (_issuer is not null && _handler.CanReadToken(token))
@@ -54,6 +58,10 @@ internal sealed partial class TokenValidator
             }
         }
 
+        // Taken before the check, so that a token is checked again if the keys change meanwhile.
+        object? keys = (object?)document ?? _fileKeys?.Current;
+        if (keys is not null && _accepted.Find(hash, keys) is { } known)
+            return (known.Subject, known.Role, "");
         TokenValidationResult result = await _handler.ValidateTokenAsync(token, _parameters).ConfigureAwait(false);
         if (document is not null
             && result.Exception is SecurityTokenSignatureKeyNotFoundException
@@ -66,9 +74,12 @@ internal sealed partial class TokenValidator
         if (!result.IsValid)
             return (null, AccessRole.None, $"{Refusal} {Explain(result.Exception)}");
         string? subject = result.ClaimsIdentity.FindFirst("sub")?.Value;
-        return string.IsNullOrEmpty(subject)
-            ? (null, AccessRole.None, "The token names no subject (sub).")
-            : (subject, RolesOf(result).Select(CallerAuthentication.RoleNamed).DefaultIfEmpty(AccessRole.None).Max(), "");
+        if (string.IsNullOrEmpty(subject))
+            return (null, AccessRole.None, "The token names no subject (sub).");
+        AccessRole role = RolesOf(result).Select(CallerAuthentication.RoleNamed).DefaultIfEmpty(AccessRole.None).Max();
+        if (keys is not null)
+            _accepted.Add(hash, keys, result.SecurityToken.ValidTo, subject, role);
+        return (subject, role, "");
     }
 
     /// <summary>A claim's name may contain dots. If there is no such claim, they separate nested ones.</summary>

@@ -3,6 +3,9 @@ namespace ReplicatedState.Runtime.Recovery;
 /// <summary>Finds the backups in a target, and those that have expired. It needs no key.</summary>
 internal sealed class BackupCatalog(IBackupTarget target)
 {
+    /// <summary>The backups of the last listing that have their own names. Another name may be a link, whose content changes.</summary>
+    private Dictionary<string, ListedBackup> _known = [];
+
     /// <summary>All backups by their summaries, the oldest first; before them those that can't be read.</summary>
     public async Task<IReadOnlyList<ListedBackup>> ListAsync(CancellationToken cancellationToken)
     {
@@ -10,9 +13,15 @@ internal sealed class BackupCatalog(IBackupTarget target)
         foreach (string name in await target.ListAsync(cancellationToken).ConfigureAwait(false))
         {
             if (name.EndsWith(BackupSummary.Extension, StringComparison.OrdinalIgnoreCase))
-                found.Add(await ReadAsync(name, checksAll: false, cancellationToken).ConfigureAwait(false));
+            {
+                found.Add(
+                    _known.GetValueOrDefault(name) ?? await ReadAsync(name, checksAll: false, cancellationToken).ConfigureAwait(false));
+            }
         }
 
+        _known = found.Where(static backup => backup.Summary?.FileName == backup.Name)
+            .DistinctBy(static backup => backup.Name)
+            .ToDictionary(static backup => backup.Name);
         return [.. found
             .OrderBy(static backup => (backup.Summary?.AsOfMs, backup.Summary?.SavedAtMs))
             .ThenBy(static backup => backup.Name, StringComparer.Ordinal)];

@@ -64,6 +64,10 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
                 break;
             case SnapshotMessageKind.Done:
                 _refusals.Remove((message.Group, from));
+
+                // A follower that had the file already may still be reading an older one. Then it drops this one, and gets another offer.
+                if (!transfer.WasAnswered)
+                    _refusals[(message.Group, from)] = ("", now + transfer.RestMs);
                 End(transfer, arrived: true);
                 break;
             case SnapshotMessageKind.Refused:
@@ -229,9 +233,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         (GroupId, RaftId) key = (transfer.Client.Id, transfer.To);
         if (!_refusals.TryGetValue(key, out (string Reason, long) last) || last.Reason != reason)
             log.Trouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
-
-        // Each offer reads the whole file first. One file may take a tenth of the worker's time.
-        _refusals[key] = (reason, nowMs + Math.Max(PauseAfterRefusalMs, 9 * transfer.CheckMs));
+        _refusals[key] = (reason, nowMs + Math.Max(PauseAfterRefusalMs, transfer.RestMs));
         End(transfer, arrived: false);
     }
 

@@ -162,6 +162,39 @@ public sealed class ConsensusFileTests : IDisposable
         Assert.Equal((4, null), (reloads, provider.Trouble));
     }
 
+    [Theory]
+    [InlineData("node.yaml")]
+    [InlineData("missing.yaml")]
+    public void A_look_at_an_unchanged_file_allocates_no_copy_and_no_exception(string name)
+    {
+        Write("node.yaml", $"consensus: {{ cluster_id: one }} # {new string('x', 20_000)}");
+        (ConsensusFileProvider provider, _) = Provided(name, optional: true);
+        provider.Look();
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        for (int i = 0; i < 100; i++)
+            provider.Look();
+
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 100, 0, 256);
+    }
+
+    [Theory]
+    [InlineData("1", "2")]
+    [InlineData("1", "12")]
+    [InlineData("12", "1")]
+    public void A_change_of_the_last_byte_of_a_long_file_is_used(string before, string after)
+    {
+        string start = $"# {new string('x', 20_000)}\nconsensus:\n  cluster_id: c";
+        Write("node.yaml", start + before);
+        (ConsensusFileProvider provider, IConfigurationRoot configuration) = Provided("node.yaml", optional: false);
+
+        Write("node.yaml", start + after);
+        provider.Look();
+        provider.Look();
+
+        Assert.Equal("c" + after, Configured.From(configuration).Accepted().Options.ClusterId);
+    }
+
     [Fact]
     public void The_file_of_an_application_is_not_read_where_a_test_runs_the_application()
     {

@@ -160,6 +160,25 @@ public sealed class EventTests
     }
 
     [Fact]
+    public void A_large_event_allocates_only_the_copy_that_is_kept()
+    {
+        var machine = new Breaking();
+        var log = new EventLog();
+        byte[] large = new byte[200_000];
+        long least = long.MaxValue; // other tests share the pool
+
+        for (ulong index = 1; index <= 20; index++)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            log.Emit(machine, 1, large);
+            log.Commit(index, 0);
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+        }
+
+        Assert.InRange(least, large.Length, large.Length + 100);
+    }
+
+    [Fact]
     public void Pages_of_events_are_bounded_and_complete()
     {
         for (int i = 0; i < 3; i++)

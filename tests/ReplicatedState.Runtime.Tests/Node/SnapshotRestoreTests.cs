@@ -38,6 +38,34 @@ public sealed class SnapshotRestoreTests
     }
 
     [Fact]
+    public void The_leader_rests_between_its_offers_to_a_follower_that_still_reads_an_older_snapshot()
+    {
+        const int CheckMs = 20, RunMs = 10_000;
+        TestCluster cluster = WithStragglerThatRestores(out TestNode straggler);
+        TestNode leader = cluster.Leader;
+        cluster.Held.Release();
+        cluster.AssertReplicasBecomeEqual();
+        straggler.Kill();
+        Fill(cluster, 30);
+        straggler.Actors.Hold(static name => name == "apply 1");
+        straggler.Start();
+        int opened = 0;
+        leader.OnOpeningFile = path =>
+        {
+            // An offer opens the file twice: to check it, and to send it.
+            if (path.EndsWith(".snap", StringComparison.Ordinal) && opened++ % 2 == 0)
+                cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (CheckMs * 1000));
+        };
+
+        long endMs = cluster.Clock.MonotonicMs + RunMs;
+        cluster.RunUntil(() => cluster.Clock.MonotonicMs >= endMs);
+
+        Assert.InRange(opened / 2, 2, (RunMs / CheckMs / 10) + 2);
+        straggler.Actors.Release();
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
     public void After_a_crash_before_the_swap_the_new_state_is_loaded_if_its_metadata_is_durable()
     {
         TestCluster cluster = WithStragglerThatRestores(out TestNode straggler);

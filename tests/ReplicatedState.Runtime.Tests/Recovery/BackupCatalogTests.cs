@@ -10,6 +10,24 @@ public sealed class BackupCatalogTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    public async Task A_second_listing_reads_only_files_that_may_have_changed()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        byte[] bytes = cluster.OpenBackup(cluster.Leader).ToBytes();
+        string own = Path.Combine(_folder, BackupSummary.Read(new MemoryStream(bytes), "", checksAll: false).FileName);
+        string[] paths = [own, PathOf("latest")];
+        var catalog = new BackupCatalog(new FolderBackupTarget(_folder));
+        Array.ForEach(paths, path => File.WriteAllBytes(path, bytes));
+        await catalog.ListAsync(default);
+
+        Array.ForEach(paths, static path => File.WriteAllText(path, "other content"));
+        Assert.Equal(Path.GetFileName(own), Assert.Single(await catalog.ListAsync(default), static found => found.Problem is null).Name);
+
+        File.Delete(own);
+        Assert.Equal(Path.GetFileName(paths[1]), Assert.Single(await catalog.ListAsync(default)).Name);
+    }
+
+    [Fact]
     public async Task The_newest_intact_backup_of_each_cluster_never_expires()
     {
         TestCluster cluster = TestCluster.Formed(1);

@@ -175,6 +175,24 @@ public sealed class ZoneTreeMergeTests : IDisposable
         Assert.InRange(bytes + MergedBytes(), 2 * EntryBytes, 100 * EntryBytes);
     }
 
+    [Fact]
+    public void A_start_does_not_merge_a_log_that_is_merged_already()
+    {
+        var options = new ZoneTreeLogStoreOptions { MergeOnOwnThread = false, FrozenBytesMax = 50 * EntryBytes };
+        using (ZoneTreeLogStore writer = Open(options, onMerge: static () => { }))
+            Write(writer, 100);
+        Open(options with { MergeOnOpen = true }, onMerge: static () => { }).Dispose();
+        bool hasMerged = false;
+        using ZoneTreeLogStore store = Open(options, onMerge: () => hasMerged = true);
+        hasMerged = false; // opening reads the merged files
+
+        store.Write(Group, HardState(2, 0, 0));
+        store.Sync();
+        store.Maintain();
+
+        Assert.False(hasMerged);
+    }
+
     private long MergedBytes() => Directory.GetFiles(_directory, "*.z").Sum(static file => new FileInfo(file).Length);
 
     private ZoneTreeLogStore Open(ZoneTreeLogStoreOptions options, Action onMerge)

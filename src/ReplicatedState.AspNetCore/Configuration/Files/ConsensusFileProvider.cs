@@ -71,7 +71,7 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
         byte[]? content;
         try
         {
-            content = ReadFile();
+            content = IsAsUsed() ? _used : ReadFile();
         }
         catch (InvalidConfigurationException unreadable)
         {
@@ -130,12 +130,37 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
         _trouble = null;
     }
 
+    /// <summary>Compares without a copy or an exception, because an idle node does it every second.</summary>
+    private bool IsAsUsed()
+    {
+        try
+        {
+            // Unlike Exists, the attributes tell a missing file from one in a forbidden directory.
+            if (_used is null)
+                return _trouble is null && (int)new FileInfo(source.Path).Attributes == -1;
+            using FileStream file = Open();
+            Span<byte> block = stackalloc byte[4096];
+            int offset = 0;
+            for (int count; (count = file.Read(block)) > 0; offset += count)
+            {
+                if (!_used.AsSpan(offset).StartsWith(block[..count]))
+                    return false;
+            }
+
+            return offset == _used.Length;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false; // reading it names the trouble
+        }
+    }
+
     /// <summary>The file's content; null if there is no file.</summary>
     private byte[]? ReadFile()
     {
         try
         {
-            using var file = new FileStream(source.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using FileStream file = Open();
             if (file.Length > ConsensusFileSource.BytesMax)
                 throw new InvalidConfigurationException($"{source.Name} has more than {ConsensusFileSource.BytesMax} bytes: {source.Path}");
             using var content = new MemoryStream();
@@ -151,6 +176,8 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
             throw new InvalidConfigurationException($"The configuration file '{source.Name}' can't be read: {error.Message}", error);
         }
     }
+
+    private FileStream Open() => new(source.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
 
     private static bool AreSame(byte[]? a, byte[]? b) => a is null ? b is null : b is not null && a.AsSpan().SequenceEqual(b);
 }
