@@ -151,6 +151,8 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
 
         async Task AddAsync(GroupId id, string group, bool hasLog)
         {
+            // A follower without a trusted state would refer the barrier to the leader, and so hide the cause.
+            backup.RefuseLastingHalt(id);
             long deadlineMs = parts.Node.Clock.MonotonicMs + TimeoutMs;
             ulong recent = allowStale
                 ? 0

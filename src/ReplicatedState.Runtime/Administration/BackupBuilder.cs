@@ -38,6 +38,13 @@ internal sealed class BackupBuilder(
         _holdsLog = true;
     }
 
+    /// <summary>Refuses a group whose machine answers nothing here, unless its state is only in doubt, which mostly ends soon.</summary>
+    public void RefuseLastingHalt(GroupId group)
+    {
+        if (replicas.Find(group)?.Status is { } status and ({ Quarantine: null } or { IsInQuarantine: true }))
+            RefuseHalted(status);
+    }
+
     /// <summary>Adds the snapshot at an index, or a later one, and checks it. If the file is lost, the group writes it again.</summary>
     public void AddSnapshot(GroupId group, ulong index)
     {

@@ -31,7 +31,9 @@ internal sealed class ClusterReconciler(
     IEntropy entropy)
 {
     private const int RepeatAfterMs = 1000;
+    private const int ReportAfterMs = 60_000;
     private long _nextMs;
+    private long _reportAtMs;
 
     /// <summary>The records that lacked no group and no change of a member, and the greetings that they were compared with.</summary>
     private (SystemState? Cluster, int Greetings) _complete;
@@ -122,7 +124,7 @@ internal sealed class ClusterReconciler(
         if (!node.Options.Upgrade.AutoActivate || !versions.AreRecordsCurrent(cluster))
             return false;
         int level = groups.Level;
-        bool proposed = ActivateLevel(system, cluster, level);
+        bool proposed = ActivateLevel(system, cluster, level, nowMs);
         foreach (ClusterGroup group in cluster.Groups.Values)
         {
             int version = cluster.VersionOnAll(group.Machine);
@@ -137,22 +139,30 @@ internal sealed class ClusterReconciler(
         return proposed;
     }
 
-    private bool ActivateLevel(GroupReplica system, SystemState cluster, int level)
+    private bool ActivateLevel(GroupReplica system, SystemState cluster, int level, long nowMs)
     {
         int known = Math.Min(node.Options.KnownBehaviorLevel, cluster.LevelOnAll());
-        if (known <= level || !RunsItsMachines())
+        if (known <= level || !RunsItsMachines(known, nowMs))
             return false;
         system.Shard.Post(ShardMail.Activate(system, new EffectiveVersion(SystemMachine.Version, known)));
         return true;
     }
 
     /// <summary>A higher level shuts the way back to the earlier binary, which is the remedy if this one halts on the data.</summary>
-    private bool RunsItsMachines()
+    private bool RunsItsMachines(int level, long nowMs)
     {
         foreach (GroupReplica replica in replicas.All)
         {
-            if (replica.Status is { BinaryVersion: > 0 } and not { HasCaughtUp: true, HaltReason: null })
-                return false;
+            GroupStatus status = replica.Status;
+            if (status is { BinaryVersion: 0 } or { HasCaughtUp: true, HaltReason: null })
+                continue;
+            if (status.HaltReason is { } reason && nowMs >= _reportAtMs)
+            {
+                _reportAtMs = nowMs + ReportAfterMs;
+                node.Log.LevelDelayed(level, status.Name, reason);
+            }
+
+            return false;
         }
 
         return true;

@@ -164,6 +164,12 @@ internal sealed partial class NodeLog(ILogger logger)
         + "node: {Delay}")]
     public partial void VersionDelayed(int version, string machine, string group, string delay);
 
+    [LoggerMessage(
+        38,
+        LogLevel.Warning,
+        "Behaviour level {Level} isn't activated yet, because the machine of the group '{Group}' is halted on this node: {Reason}")]
+    public partial void LevelDelayed(int level, string group, string reason);
+
     [LoggerMessage(40, LogLevel.Critical, "{Sentence}")]
     public partial void Quarantined(string sentence);
 

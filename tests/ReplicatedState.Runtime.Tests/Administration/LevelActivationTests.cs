@@ -172,6 +172,7 @@ public sealed class LevelActivationTests
         cluster.RunFor(20_000);
         Assert.All(cluster.Nodes, static node => Assert.NotNull(node.Group()!.HaltReason));
         Assert.All(cluster.Nodes, static node => Assert.Equal(1, node.Group(SystemMachine.MachineName)!.BehaviorLevel));
+        Assert.Equal(1, cluster.Nodes.Max(static node => node.Log.Count("Behaviour level 2 isn't activated yet")));
 
         InstallOnAll(MachineOf<Second>(TestCluster.Machine));
         cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group()?.BehaviorLevel == 2));

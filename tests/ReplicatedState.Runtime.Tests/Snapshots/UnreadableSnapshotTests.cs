@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -10,6 +11,23 @@ public sealed class UnreadableSnapshotTests
 {
     private const string Directory = "/data/snap/1";
     private static readonly RaftOptions Raft = TestCluster.Raft with { SnapshotThreshold = 20, TrailingLogs = 5 };
+
+    [Fact]
+    public async Task A_backup_on_a_follower_without_a_state_names_that_cause()
+    {
+        TestCluster cluster = Formed(3, Raft);
+        Run(cluster, Fragile.Unreadable);
+        Fill(cluster);
+        cluster.RunUntil(() => cluster.Nodes.All(node => node.Group()!.FirstIndex > 10));
+        Restart<Strict>(cluster, [.. cluster.Nodes]);
+        cluster.RunUntil(() => cluster.HasOneLeader && cluster.Nodes.All(node => node.Group()!.HaltReason is not null));
+
+        Task backup = new ClusterAdmin(cluster.Nodes.First(node => !node.Leads()).Running!).OpenBackupWithLogAsync().AsTask();
+        cluster.RunFor(500);
+
+        AdministrationRefusedException refusal = await Assert.ThrowsAsync<AdministrationRefusedException>(() => backup);
+        Assert.Contains("can't be decoded", refusal.Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void A_single_node_with_an_unreadable_snapshot_names_the_type_and_recovers_with_a_corrected_binary()
