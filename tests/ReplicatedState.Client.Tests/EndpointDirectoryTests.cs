@@ -76,6 +76,8 @@ public sealed class EndpointDirectoryTests
 
         public bool IsConnecting => false;
 
+        public bool IsDirect => true;
+
         public void EndCalls(string reason)
         {
         }

@@ -34,6 +34,9 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     public bool IsConnecting => _remote is { IsConnecting: true };
 
     /// <inheritdoc/>
+    public bool IsDirect => _remote is { IsDirect: true };
+
+    /// <inheritdoc/>
     public string Address => endpoint.Address;
 
     /// <inheritdoc/>

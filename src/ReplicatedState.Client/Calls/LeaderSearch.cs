@@ -15,6 +15,8 @@ internal sealed class LeaderSearch(
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
     private int _isUnderWay;
+    private string? _found;
+    private ulong _answeredTerm;
 
     /// <summary>Asks each of the other nodes once. Only one search runs at a time.</summary>
     public async Task RunAsync(IRemoteEndpoint silent)
@@ -25,8 +27,9 @@ internal sealed class LeaderSearch(
         {
             foreach (IClientEndpoint asked in directory.Besides(silent))
             {
-                if (await AskAsync(asked).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
+                if (await AskAsync(asked, silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
                     continue;
+                _found = found;
                 if (ReferenceEquals(reader.Current, silent))
                     reader.TryFollow(found, silent);
                 foreach (PreferredEndpoint preferred in nearest)
@@ -41,7 +44,7 @@ internal sealed class LeaderSearch(
         }
     }
 
-    private async Task<string?> AskAsync(IClientEndpoint node)
+    private async Task<string?> AskAsync(IClientEndpoint node, IRemoteEndpoint silent)
     {
         var question =
             new ClientRequest { Kind = ClientCallKind.CloseSession, Machine = machine, Session = NoSession, Timeout = AnswerTimeout };
@@ -49,6 +52,12 @@ internal sealed class LeaderSearch(
         reply.Body.Dispose();
         if (reply.Delivery != Delivery.Answered)
             return null;
-        return reply.Status == ReplyStatus.NotLeader ? reply.LeaderAddress : reply.Status == ReplyStatus.Ok ? node.Address : null;
+        if (reply.Status != ReplyStatus.Ok)
+            return reply.Status == ReplyStatus.NotLeader ? reply.LeaderAddress : null;
+
+        // A term has one leader. If the silent node was found to be that, this is another address of the same busy node.
+        bool isAlias = reply.Term != 0 && reply.Term == _answeredTerm && silent.Address == _found && silent.IsDirect;
+        _answeredTerm = reply.Term;
+        return isAlias ? null : node.Address;
     }
 }

@@ -16,6 +16,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
     private RetrySchedule _schedule = new(environment.Options.Resilience);
     private int _refusers;
+    private bool _wasRedirected;
     private int _overloaded;
     private bool _wasWoken;
     private bool _hasLostPatience;
@@ -170,6 +171,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public AttemptOutcome Evaluate(in EndpointReply reply, IClientEndpoint endpoint)
     {
         int nodes = Environment.Directory.Count;
+        bool wasRedirected = _wasRedirected;
+        _wasRedirected = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.NotLeader };
         LacksLeader = reply.Delivery != Delivery.Answered
             || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
         LacksRoom = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.Overloaded or ReplyStatus.WindowExceeded };
@@ -177,6 +180,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
             Failures.NoteUnanswered(reply, endpoint);
+            if (wasRedirected)
+                ForgetRefusers();
             Preferred.Leave(endpoint);
             return RetryUnreached(nodes);
         }
@@ -225,6 +230,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
 
             case ReplyStatus.NoLeader:
             case ReplyStatus.StaleRead:
+                ForgetRefusers();
                 Preferred.Leave(endpoint);
                 return RetryLater();
 
@@ -262,6 +268,13 @@ internal abstract class RetriedCall(CallEnvironment environment)
     }
 
     protected static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+
+    /// <summary>During an election, a call meets the same refusing node again and again, although the others will answer.</summary>
+    private void ForgetRefusers()
+    {
+        if (Lifetime - Remaining < Patience)
+            _refusers = 0;
+    }
 
     /// <summary>The delays that grew at the own node say nothing about the other members.</summary>
     private void LosePatience()

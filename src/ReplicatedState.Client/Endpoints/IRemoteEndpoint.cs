@@ -18,6 +18,9 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Whether calls wait for a connection that the node hasn't accepted yet.</summary>
     bool IsConnecting { get; }
 
+    /// <summary>Whether a connection is open, to a node that answers for itself and forwards nothing.</summary>
+    bool IsDirect { get; }
+
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>
     void EndCalls(string reason);
 }

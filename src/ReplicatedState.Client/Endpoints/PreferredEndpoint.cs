@@ -16,6 +16,9 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvide
 
     private volatile IClientEndpoint _current = only ?? directory.First;
 
+    /// <summary>The node that <see cref="Leave"/> chose last.</summary>
+    private volatile IClientEndpoint? _tried;
+
     /// <summary>When a node was first left since the last result.</summary>
     private long _firstLeftAt = None;
 
@@ -63,6 +66,12 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvide
         // A former member may cost a whole connect timeout. But the list of members may be out of date, so they are tried in the end.
         long firstLeftAt = Interlocked.CompareExchange(ref _firstLeftAt, now, None);
         bool skipsFormerMembers = firstLeftAt == None || time.GetElapsedTime(firstLeftAt, now) < Trouble;
-        Interlocked.CompareExchange(ref _current!, directory.After(failed, skipsFormerMembers), failed);
+
+        // The search goes on where it stopped. A removed node names its last leader for ever, and would lead it back to the start.
+        IClientEndpoint next = directory.After(firstLeftAt == None ? failed : _tried ?? failed, skipsFormerMembers);
+        if (ReferenceEquals(next, failed))
+            next = directory.After(failed, skipsFormerMembers);
+        if (ReferenceEquals(Interlocked.CompareExchange(ref _current!, next, failed), failed))
+            _tried = next;
     }
 }

@@ -87,6 +87,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     bool IRemoteEndpoint.IsConnecting => Volatile.Read(ref _stream) is { IsOpening: true };
 
     /// <inheritdoc/>
+    bool IRemoteEndpoint.IsDirect => Volatile.Read(ref _stream) is { IsOpening: false, IsClosed: false, IsThroughGateway: false };
+
+    /// <inheritdoc/>
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();

@@ -38,6 +38,57 @@ public sealed class LeaderTests
         Assert.Equal(["a:1", "b:1", "c:1"], cluster.Commands.Select(sent => sent.Address));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_that_keeps_naming_a_former_leader_does_not_hide_the_next_node(bool isFormerLeaderDown)
+    {
+        var cluster = new ScriptedCluster(sent => sent.Address switch
+        {
+            "a:1" => isFormerLeaderDown ? Reply.NotSent() : Reply.Of(ReplyStatus.NoLeader),
+            "b:1" => Reply.NotLeader("a:1"),
+            _ => Reply.Ok(),
+        });
+        await using var client = new TestClient(cluster);
+
+        Task<string> call = client.CommandAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        Assert.Equal("done", await call);
+    }
+
+    [Fact]
+    public async Task A_node_that_never_has_a_leader_does_not_hide_that_the_others_are_halted()
+    {
+        var cluster = new ScriptedCluster(sent => Reply.Of(sent.Address == "c:1" ? ReplyStatus.NoLeader : ReplyStatus.MachineHalted));
+        await using var client = new TestClient(cluster, static options => options.CallTimeout = TimeSpan.FromHours(1));
+
+        Task<string> call = client.QueryAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        await Assert.ThrowsAsync<MachineHaltedException>(() => call);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task One_node_that_refuses_the_credentials_does_not_end_a_call_during_an_election(bool namesDeadLeader)
+    {
+        int leaderless = 4;
+        var cluster = new ScriptedCluster(sent => sent.Address switch
+        {
+            "a:1" => Reply.Of(ReplyStatus.Unauthenticated),
+            "b:1" => Reply.NotSent(),
+            _ => leaderless-- == 0 ? Reply.Ok() : namesDeadLeader ? Reply.NotLeader("b:1") : Reply.Of(ReplyStatus.NoLeader),
+        });
+        await using var client = new TestClient(cluster, static options => options.Resilience.RetryDelay = TimeSpan.FromMilliseconds(1));
+
+        Task<string> call = client.QueryAsync("x");
+        await client.AdvanceUntilAsync(() => call.IsCompleted, stepMs: 1);
+
+        Assert.Equal("done", await call);
+    }
+
     [Fact]
     public async Task Two_nodes_that_hint_at_each_other_do_not_make_the_client_loop()
     {

@@ -41,6 +41,35 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_call_stays_at_last_with_a_busy_leader_that_has_two_addresses()
+    {
+        int searches = 0;
+        var busy = new ScriptedNode((node, request) =>
+        {
+            if (request.Kind == RequestKind.Query)
+            {
+                node.Kept.Enqueue(request);
+                return;
+            }
+
+            Interlocked.Increment(ref searches);
+            request.Payload.Release();
+            request.Complete(new NodeReply { Status = ReplyStatus.Ok, Term = 5 });
+        });
+        await using NodeHost one = await StartAsync(busy);
+        await using NodeHost other = await StartAsync(busy);
+        await using ReplicatedStateClient client = ClientOf(one.Address, other.Address);
+        using var enough = new CancellationTokenSource();
+        Task call = client.Machine().QueryAsync(Call.Of("x"), default, enough.Token).AsTask();
+
+        await Wait.UntilAsync(() => Volatile.Read(ref searches) >= 4, "four searches");
+
+        Assert.InRange(busy.Kept.Count, 1, 2);
+        await enough.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+    }
+
+    [Fact]
     public async Task A_busy_leader_is_waited_for()
     {
         var busy = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
