@@ -48,6 +48,16 @@ public sealed class TemplateTests(PackedFeed feed)
         await dotnet.RunAsync(Path.Combine(work, "shop"), "build", "-warnaserror");
     }
 
+    /// <summary>A watcher of the content root would handle every write to the default data directory.</summary>
+    private static string[] FileWatchersOf(string directory)
+    {
+        int node = Process.GetProcessesByName("Orders")
+            .Single(found => found.MainModule!.FileName.StartsWith(directory, StringComparison.Ordinal)).Id;
+        return [.. Directory.GetFileSystemEntries($"/proc/{node}/fd").Where(IsWatcher)];
+
+        static bool IsWatcher(string descriptor) => new FileInfo(descriptor).LinkTarget == "anon_inode:inotify";
+    }
+
     private static async Task RunServiceAsync(DotnetCommand dotnet, string directory)
     {
         int httpPort = Nodes.Ports.Take();
@@ -63,6 +73,8 @@ public sealed class TemplateTests(PackedFeed feed)
         {
             await Eventually.HoldsAsync(
                 "the service to be ready", () => Nodes.BankProcess.IsReadyAsync(httpPort), () => $"exited: {service.HasExited}");
+            if (OperatingSystem.IsLinux())
+                Assert.Empty(FileWatchersOf(directory));
             using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") };
             using HttpResponseMessage added = await http.PostAsync(new Uri("/counters/visits?amount=3", UriKind.Relative), null);
             Assert.Equal("3", await added.Content.ReadAsStringAsync());
