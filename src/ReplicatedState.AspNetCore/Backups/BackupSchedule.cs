@@ -18,7 +18,6 @@ internal sealed partial class BackupSchedule(
     ILogger<BackupSchedule> logger,
     IBackupTarget? registered = null) : BackgroundService
 {
-    private const long RepeatMsMax = 60_000;
     private const long LookMsMin = 250;
     private const long LookMsMax = 5000;
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
@@ -31,6 +30,8 @@ internal sealed partial class BackupSchedule(
     private long? _dueSinceMs;
     private long _listAtMs;
     private long _retryAtMs;
+    private long _saveAtMs;
+    private int _saves;
 
     /// <summary>The age of the cluster's newest backup; null if none is known. Any thread.</summary>
     public long? AgeMs => _newest is { } newest ? clock.WallMs - newest.SavedAtMs : null;
@@ -41,9 +42,12 @@ internal sealed partial class BackupSchedule(
     /// <summary>How long an attempt may take. It doubles when that wasn't enough, so that a slow target succeeds in the end.</summary>
     internal TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(30);
 
+    /// <summary>The pause after a failure, unless the interval is shorter.</summary>
+    internal long RepeatMs { get; set; } = 60_000;
+
     private long IntervalMs => (long)_options.Interval.TotalMilliseconds;
 
-    private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMsMax);
+    private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMs);
 
     /// <summary>Each look wakes the thread pool of an idle node. Until a backup is due, only a step of the wall clock needs one.</summary>
     private TimeSpan LookDelay => TimeSpan.FromMilliseconds(Math.Clamp(IntervalMs - (AgeMs ?? IntervalMs), LookMsMin, LookMsMax));
@@ -106,7 +110,8 @@ internal sealed partial class BackupSchedule(
             || status.Groups.Any(static group => group.Leader.IsNone))
             return;
         _dueSinceMs ??= clock.MonotonicMs;
-        bool hasTurn = BackupTurn.HasCome(BackupTurn.DelayOf(status), IntervalMs, clock.MonotonicMs - _dueSinceMs.Value, AgeMs);
+        bool hasTurn = clock.MonotonicMs >= _saveAtMs
+            && BackupTurn.HasCome(BackupTurn.DelayOf(status), IntervalMs, clock.MonotonicMs - _dueSinceMs.Value, AgeMs);
         if (!hasTurn && clock.MonotonicMs < _listAtMs)
             return;
         _listAtMs = RepeatAtMs;
@@ -121,6 +126,8 @@ internal sealed partial class BackupSchedule(
         }
         else if (hasTurn)
         {
+            // Each attempt pauses the machines and replays their logs, also if the target then refuses the file.
+            _saveAtMs = clock.MonotonicMs + Math.Min(IntervalMs, RepeatMs << Math.Min(_saves++, 6));
             own.Add(await SaveAsync(target, catalog, cancellationToken).ConfigureAwait(false));
             OnNewest(own[^1].Summary!);
             await PruneAsync(target, catalog, own, cancellationToken).ConfigureAwait(false);
@@ -134,7 +141,7 @@ internal sealed partial class BackupSchedule(
         return !(AgeMs < IntervalMs);
     }
 
-    private void OnNewest(BackupSummary backup) => (_newest, _dueSinceMs, _isFailing) = (backup, null, false);
+    private void OnNewest(BackupSummary backup) => (_newest, _dueSinceMs, _isFailing, _saveAtMs, _saves) = (backup, null, false, 0, 0);
 
     private async Task<ListedBackup> SaveAsync(IBackupTarget target, BackupCatalog catalog, CancellationToken cancellationToken)
     {

@@ -105,6 +105,21 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task The_pause_doubles_while_the_target_refuses_the_backups()
+    {
+        const int ClockStepMs = 20;
+        var target = new FullTarget();
+        await using WebApplication host = HostWith(target);
+        host.Services.GetRequiredService<BackupSchedule>().RepeatMs = 250;
+        await host.StartAsync();
+
+        await Eventually.HoldsAsync("five attempts", () => Task.FromResult(target.Writes >= 5), static () => "");
+
+        Assert.InRange(Environment.TickCount64 - target.ListedFirstAtMs, 250 + 500 + 1000 + 2000 - ClockStepMs, long.MaxValue);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_schedule_without_a_folder_is_refused()
     {
         await using WebApplication host = HostWith(null);
@@ -170,5 +185,27 @@ public sealed class BackupScheduleTests : IDisposable
         public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => throw new IOException();
 
         public Task DeleteAsync(string name, CancellationToken cancellationToken) => throw new IOException();
+    }
+
+    private sealed class FullTarget : IBackupTarget
+    {
+        private int _writes;
+
+        public int Writes => Volatile.Read(ref _writes);
+
+        public long ListedFirstAtMs { get; private set; } = long.MaxValue;
+
+        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
+        {
+            ListedFirstAtMs = Math.Min(ListedFirstAtMs, Environment.TickCount64);
+            return Task.FromResult<IReadOnlyList<string>>([]);
+        }
+
+        public Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken) =>
+            throw new IOException($"No space left, attempt {Interlocked.Increment(ref _writes)}");
+
+        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => throw new FileNotFoundException(name);
+
+        public Task DeleteAsync(string name, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -64,6 +64,21 @@ public sealed class QuarantineTests : IDisposable
     }
 
     [Fact]
+    public void A_replica_that_passes_its_proof_and_diverges_later_is_reinstalled_ever_more_rarely()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        DivergingTally.Divergence = 1;
+
+        for (int i = 0; i < 60; i++)
+        {
+            Add(cluster, 1);
+            cluster.RunFor(1000);
+        }
+
+        Assert.InRange(diverging.Group()!.SnapshotsInstalled, 3, 12);
+    }
+
+    [Fact]
     public void A_preferred_voter_in_quarantine_is_offered_no_leadership()
     {
         var cluster = new TestCluster(3, raft: Raft with { ReinstallQuarantined = false });

@@ -37,6 +37,7 @@ internal sealed class ReplicaTrust(
     private ulong _replacedAt;
     private ulong _proveAt;
     private int _reinstalls;
+    private long _probationEndsMs = long.MinValue;
     private bool _claimsSpaced;
     private (RaftId From, Verdict Verdict)? _unchecked;
 
@@ -136,8 +137,12 @@ internal sealed class ReplicaTrust(
     public void Quarantine(ulong index, string sentence)
     {
         _wasProving = Standing == ReplicaStanding.Proving;
-        if (_wasProving)
+
+        // A state that only some commands spoil passes its proof each time.
+        if (_wasProving || core.Clock.MonotonicMs < _probationEndsMs)
             ReinstallAfterMs = core.Clock.MonotonicMs + ReinstallPauseMs(node.Options.Raft, _reinstalls);
+        else
+            _reinstalls = 0;
         _quarantine = new QuarantineRecord(group.Id, index, sentence);
         _isQuarantineKept = _isReleasing = false;
         core.AllowLeading(false);
@@ -194,6 +199,7 @@ internal sealed class ReplicaTrust(
         if (Standing != ReplicaStanding.Quarantined || index < _quarantine!.Index)
             return;
         _reinstalls++;
+        _probationEndsMs = core.Clock.MonotonicMs + ReinstallPauseMsMax;
         node.Log.Reinstalled(group.Id, group.Name, index);
         SetStanding(ReplicaStanding.Proving, _quarantine.Sentence);
     }
