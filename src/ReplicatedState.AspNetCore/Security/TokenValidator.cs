@@ -105,7 +105,7 @@ internal sealed partial class TokenValidator
         SecurityTokenInvalidAudienceException => "it was issued for another audience (admin_api.jwt_audience).",
         SecurityTokenInvalidIssuerException => "it comes from another issuer (admin_api.jwt_authority).",
         SecurityTokenSignatureKeyNotFoundException or SecurityTokenInvalidSignatureException => "its signature is by another key.",
-        SecurityTokenMalformedException => "it is no token.",
+        SecurityTokenMalformedException or ArgumentException { InnerException: FormatException or JsonException } => "it is no token.",
         SecurityTokenNotYetValidException early => $"it is valid from {early.NotBefore:u} on.",
         _ => $"it isn't valid ({error.GetType().Name}).",
     };

@@ -52,6 +52,13 @@ public sealed class AcceptedTokenTests : IDisposable
             "the refusal", async () => (await _validator.ValidateAsync(token, HashOf(token))).Subject is null, () => "");
     }
 
+    [Theory]
+    [InlineData("a.b.c")]
+    [InlineData("abcd.abcd.abcd")]
+    [InlineData("abc")]
+    public async Task Text_that_is_no_token_is_called_so(string text) =>
+        Assert.EndsWith("it is no token.", (await _validator.ValidateAsync(text, HashOf(text))).Problem, StringComparison.Ordinal);
+
     [Fact]
     public async Task Another_token_in_the_same_slot_is_checked()
     {
