@@ -17,7 +17,7 @@ public enum AdministrationRefusal
     /// <summary>Another membership change is still in progress.</summary>
     ChangeInProgress = 3,
 
-    /// <summary>The remaining members would have no quorum, because too few of them are reachable.</summary>
+    /// <summary>The remaining members would have no quorum, because too few of them are reachable. Or none has a usable state.</summary>
     QuorumAtRisk = 4,
 
     /// <summary>The node has no group with that name.</summary>

@@ -117,9 +117,10 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
             cluster.CommitIndex);
     }
 
-    /// <summary>A leader counts voters that answer; another node those to which it has a connection.</summary>
+    /// <summary>A leader counts voters that answer and store entries; another node those to which it has a connection.</summary>
     private static bool IsHealthy(NodeStatus status, GroupStatus group, RaftId voter) => group.Role == RaftRole.Leader
-        ? group.Peers.All(peer => peer.Id != voter || peer.RecentlyActive)
+        ? (voter != group.Leader || status.LowSpace is null)
+            && group.Peers.All(peer => peer.Id != voter || peer is { RecentlyActive: true, IsStuck: false })
         : status.Members.Any(member => member.Id == voter && member.IsConnected);
 
     private NodeInfo[] NodesOf(NodeStatus status, GroupStatus? group)

@@ -69,7 +69,7 @@ public interface IConsensusService
 
     /// <summary>Removes a node from the cluster.</summary>
     /// <param name="nodeId">Its node_id.</param>
-    /// <param name="force">Whether to remove it even if fewer than a majority of the remaining voters can be reached.</param>
+    /// <param name="force">Whether to remove it even if too few of the remaining voters can be reached, or none has a usable state.</param>
     /// <param name="cancellationToken">Ends the waiting; the change continues.</param>
     /// <exception cref="AdministrationRefusedException">The node wasn't removed; the exception has the reason.</exception>
     ValueTask RemoveNodeAsync(string nodeId, bool force = false, CancellationToken cancellationToken = default);

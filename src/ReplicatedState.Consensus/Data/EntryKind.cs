@@ -9,7 +9,7 @@ public enum EntryKind : byte
     /// <summary>Several commands, applied in order until the first rejection.</summary>
     Batch = 2,
 
-    /// <summary>The empty entry that a leader appends first in its term.</summary>
+    /// <summary>An empty entry. A leader appends one first in its term, and others to confirm reads or voters.</summary>
     NoOp = 3,
 
     /// <summary>A full configuration of the group.</summary>

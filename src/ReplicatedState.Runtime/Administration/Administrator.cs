@@ -246,10 +246,15 @@ internal sealed class Administrator(
         if (MayGoOn(open))
             return new AdministrationOutcome(
                 AdministrationStatus.OutcomeUnknown,
-                $"{open.Order.Action} was begun and not seen to end in time. It goes on; asking again joins it.");
+                $"{open.Order.Action} was begun and not seen to end in time. It goes on; asking again joins it.{WhyStuck(open.Order)}");
         return open.Obstacle ?? new AdministrationOutcome(
             AdministrationStatus.NoLeader, $"Node {node.Options.Name} found no leader in time, so nothing was changed.");
     }
+
+    private string WhyStuck(AdministrationOrder order) =>
+        order is { Action: AdministrationAction.AddMember, Member: { } name } && handshake.Heard.IsWipedThere(name)
+            ? $" But '{name}' has come back with an empty data directory, so replace it (rsctl member replace)."
+            : "";
 
     private static bool MayGoOn(OpenOrder open) => open.IsBegun || !open.PassedTo.IsNone;
 

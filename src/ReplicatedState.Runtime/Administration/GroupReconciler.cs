@@ -59,6 +59,23 @@ internal sealed class GroupReconciler(NodeContext node, ClusterView view, GroupD
     /// <summary>Whether every group's committed configuration matches the records, as far as this node knows.</summary>
     public bool HaveAllArrived(SystemState cluster) => HasArrived(GroupId.System, cluster) && HaveMachinesArrived(cluster);
 
+    /// <summary>A group in which no other voter has a usable state; null if none is known. Only leaders know others' states.</summary>
+    public string? GroupThatNeeds(RaftId member)
+    {
+        foreach (GroupReplica replica in replicas.All)
+        {
+            GroupStatus status = replica.Status;
+            if (status.BinaryVersion > 0 && status.Configuration.Members().Where(id => IsUsable(status, id)).SequenceEqual([member]))
+                return status.Name;
+        }
+
+        return null;
+    }
+
+    private bool IsUsable(GroupStatus group, RaftId member) => group.Configuration.IsVoter(member) && (member == node.Identity.RaftId
+        ? group.HaltReason is null
+        : !group.Peers.Any(peer => peer.Id == member && peer.Distrust is not null));
+
     /// <summary>A step is repeated at every look, until the status shows its effect.</summary>
     private void Post(in ShardMail step)
     {

@@ -37,6 +37,7 @@ public interface IClusterAdmin
     /// <param name="name">Its name.</param>
     /// <param name="force">
     /// Whether to begin even if fewer than a majority of the remaining voters is reachable. The removal ends when that majority is back.
+    /// It also removes the only voter whose machine is neither halted nor in quarantine.
     /// </param>
     /// <param name="cancellationToken">Ends the waiting.</param>
     ValueTask RemoveMemberAsync(string name, bool force = false, CancellationToken cancellationToken = default);

@@ -266,10 +266,12 @@ internal sealed class MembershipOrders(
                 reachable++;
         }
 
-        return reachable > voters / 2
-            ? null
-            : $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
+        if (reachable <= voters / 2)
+            return $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
                 + "and take entries now, so no change could be committed.";
+        return groups.GroupThatNeeds(leaving.Id) is { } group
+            ? $"Besides '{leaving.Name}', no voter has a usable state of the group '{group}': they are halted or in quarantine."
+            : null;
     }
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>

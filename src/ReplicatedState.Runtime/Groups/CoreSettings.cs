@@ -35,7 +35,7 @@ internal static class CoreSettings
             AppendBytesMax = Math.Min(256 * 1024, options.Transport.MaxMessageSize / 2),
             UncommittedBytesMax = raft.BacklogBytes,
             UnappliedBytesMax = raft.BacklogBytes,
-            CaughtUpEntriesMax = 0, // a member that lacks a few entries may store none at all; KeepUpTicks admits a busy one
+            CaughtUpEntriesMax = 128,
             KeepUpTicks = Math.Max(1, minTicks / 2),
             InflightMessagesMax = raft.DisablePipeline ? 1 : 32,
             InflightSmallMessagesMax = raft.DisablePipeline ? 1 : 512, // every turn of a round trip may send one

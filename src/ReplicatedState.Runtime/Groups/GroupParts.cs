@@ -147,7 +147,7 @@ internal sealed class GroupParts
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Defeats = new Defeats(raft);
         Yielding = new Yielding(
-            node, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp, Defeats);
+            node, group, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp, Defeats);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);

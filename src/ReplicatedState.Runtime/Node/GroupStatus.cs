@@ -164,6 +164,9 @@ public sealed record PeerStatus(RaftId Id, string? Name, ulong Match, ulong Next
     /// <summary>Why it takes no entries, in its own words; null if it takes them, as far as the leader knows.</summary>
     public string? Refusal { get; init; }
 
+    /// <summary>Whether it refuses entries or is far behind, so that no commit can count on it at the moment.</summary>
+    internal bool IsStuck { get; init; }
+
     /// <summary>Why its state isn't trusted, in its own words; null if it is, as far as the leader knows.</summary>
     public string? Distrust { get; init; }
 

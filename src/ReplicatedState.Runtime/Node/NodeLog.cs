@@ -170,6 +170,12 @@ internal sealed partial class NodeLog(ILogger logger)
         "Behaviour level {Level} isn't activated yet, because the machine of the group '{Group}' is halted on this node: {Reason}")]
     public partial void LevelDelayed(int level, string group, string reason);
 
+    [LoggerMessage(
+        39,
+        LogLevel.Information,
+        "Group {Group} ({GroupName}): this node has lost leadership or an election, so its rank doesn't count for {Seconds} s.")]
+    public partial void PrioritySuspended(GroupId group, string groupName, long seconds);
+
     [LoggerMessage(40, LogLevel.Critical, "{Sentence}")]
     public partial void Quarantined(string sentence);
 

@@ -66,7 +66,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
                 _refusals.Remove((message.Group, from));
 
                 // A follower that had the file already may still be reading an older one. Then it drops this one, and gets another offer.
-                if (!transfer.WasAnswered)
+                if (!transfer.WasAnswered && HasQuorumWithout(transfer))
                     _refusals[(message.Group, from)] = ("", now + transfer.RestMs);
                 End(transfer, arrived: true);
                 break;
@@ -131,6 +131,9 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
     }
 
     private static bool IsVoter(ISnapshotClient client, RaftId member) => client.Status.Configuration.IsVoter(member);
+
+    private bool HasQuorumWithout(OutgoingTransfer transfer) => transfer.Client.Status.Configuration.HasQuorum(
+        voter => voter != transfer.To && (voter == node.Identity.RaftId || peers.Find(voter) is { IsConnected: true }));
 
     private void Start(Request request)
     {

@@ -11,7 +11,10 @@ internal static class MemberCommand
     private static readonly Argument<string> Name = new("node") { Description = "Its node_id." };
     private static readonly Argument<string> Address = new("address") { Description = "Its address for peers, host:port." };
     private static readonly Option<bool> Learner = new("--learner") { Description = "Keep it a learner until it is promoted." };
-    private static readonly Option<bool> Force = new("--force") { Description = "Also if too few of the other voters can be reached." };
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Also if too few of the other voters can be reached, or none has a usable state.",
+    };
 
     public static Command Create() => new("member", "Shows and changes the members.")
     {

@@ -38,6 +38,23 @@ public sealed class ProbeTests
     }
 
     [Fact]
+    public async Task The_leader_does_not_count_a_voter_with_a_full_disk_as_one_that_may_be_lost()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        await ReportsAsync("healthy");
+
+        trio.Nodes[2].Computer.Free = 1;
+        await ReportsAsync("at_risk");
+
+        trio.Nodes[2].Computer.Free = 1L << 40;
+        await ReportsAsync("healthy");
+
+        Task ReportsAsync(string status) => trio.Leader.HoldsAsync(
+            status, async () => (await trio.Leader.GetAsync("cluster/quorum")).Text.Contains($": \"{status}\"", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task A_node_without_a_quorum_stays_live_and_is_healthy_only_after_enough_checks()
     {
         await using var trio = new ObservedTrio();

@@ -80,6 +80,7 @@ public sealed class DrainTests
     [Theory]
     [InlineData("hung", 1)]
     [InlineData("full", 1)]
+    [InlineData("stalled", 1)]
     [InlineData("starved", 0)]
     public void A_leader_yields_to_a_drained_voter_if_that_one_can_see_its_trouble(string trouble, uint elections)
     {
@@ -92,6 +93,8 @@ public sealed class DrainTests
         leader.IsThreadPoolWaiting = trouble == "starved";
         if (trouble == "hung")
             leader.Actors.Hold(static name => name == "apply 1");
+        if (trouble == "stalled")
+            leader.Actors.Hold(static name => name == "storage");
         if (trouble == "full")
             (leader.Space.Free, leader.Space.Total) = (1 << 20, 1L << 30);
         leader.Command(Tally.Add("a", 1));

@@ -60,6 +60,24 @@ public sealed class JoiningTests
     }
 
     [Fact]
+    public void An_addition_says_so_if_its_node_has_come_back_empty()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        (TestNode founder, TestNode newcomer) = (cluster.Nodes[0], cluster.AddNewcomer());
+        newcomer.Start();
+        cluster.RunFor(1_000);
+        TestNode.Order order = founder.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 5_000);
+        cluster.RunUntil(() => founder.Running!.Status.Members.Count == 2);
+
+        newcomer.Kill();
+        newcomer.Wipe();
+        newcomer.Start();
+
+        cluster.RunUntil(() => order.Outcome is not null);
+        Assert.Contains("so replace it", order.Outcome!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_member_that_missed_an_addition_catches_up_when_the_new_node_leads()
     {
         TestCluster cluster = TestCluster.Formed(3);

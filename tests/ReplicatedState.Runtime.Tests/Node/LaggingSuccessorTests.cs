@@ -48,9 +48,10 @@ public sealed class LaggingSuccessorTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_leader_that_reads_its_snapshot_yields_only_to_a_voter_that_has_the_state(bool allRestore)
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_leader_that_reads_its_snapshot_yields_only_to_a_voter_that_has_the_state(bool allRestore, bool areOthersDrained)
     {
         TestCluster cluster = TestCluster.Formed(3);
         cluster.Run(Tally.Add("a", 1));
@@ -69,6 +70,8 @@ public sealed class LaggingSuccessorTests
             leader.Parts.Succession.TransferTo(restoring.Running!.Status.Identity!.RaftId, "it would have won an election");
         cluster.RunUntil(() => restoring.Leads());
         ulong term = restoring.Group()!.Term;
+        foreach (TestNode other in cluster.Nodes.Where(node => node != restoring))
+            new ClusterAdmin(other.Running!).SetDrained(areOthersDrained);
 
         cluster.RunFor(3000);
 

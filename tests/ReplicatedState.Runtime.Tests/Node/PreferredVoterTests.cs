@@ -54,6 +54,8 @@ public sealed class PreferredVoterTests
             cluster.RunUntil(() => flapping.Leads(), 40 * TimeoutMs);
             Assert.InRange(cluster.Clock.MonotonicMs - lostAtMs, timeouts * TimeoutMs, (timeouts + 3) * TimeoutMs);
         }
+
+        Assert.Equal(4, flapping.Log.Count("(tally): this node has lost leadership or an election"));
     }
 
     [Theory]
@@ -84,8 +86,10 @@ public sealed class PreferredVoterTests
         }
     }
 
-    [Fact]
-    public void One_whose_removal_waits_for_another_voter_does_not_get_leadership_back()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_whose_removal_waits_for_another_voter_does_not_get_leadership_back(bool isSuccessorDrained)
     {
         TestCluster cluster = LedBy(out TestNode leaving);
         (TestNode next, TestNode behind) = (cluster.Nodes[0], cluster.Nodes[2]);
@@ -95,6 +99,7 @@ public sealed class PreferredVoterTests
         next.Administer(AdministrationAction.RemoveMember, leaving.Name);
         cluster.RunUntil(() => next.Leads());
         ulong term = next.Group()!.Term;
+        new ClusterAdmin(next.Running!).SetDrained(isSuccessorDrained);
 
         cluster.RunFor(20 * TimeoutMs);
 

@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Administration;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -62,12 +63,39 @@ public sealed class StalledDiskTests
     }
 
     [Fact]
-    public void A_removal_waits_while_a_voter_that_the_rest_would_need_stores_nothing()
+    public void A_dead_voter_is_removed_under_load_although_another_one_always_lags()
     {
         TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        followers[0].Kill();
+        cluster.RunUntil(() => cluster.Nodes.Any(node => node.Running is not null && node.Leads(SystemMachine.MachineName)));
+        TestNode.Order removal = leader.Administer(AdministrationAction.RemoveMember, followers[0].Name);
+
+        for (int round = 0; round < 30 && removal.Outcome is null; round++)
+        {
+            // Each sync takes longer than an election timeout, and a command follows it at once.
+            followers[1].Actors.Hold(static name => name == "storage");
+            leader.Command(Tally.Add("a", 1));
+            cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
+            followers[1].Actors.Release();
+            cluster.Scheduler.RunUntilIdle();
+        }
+
+        Assert.Equal(AdministrationStatus.Done, removal.Outcome?.Status);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_removal_waits_while_a_voter_that_the_rest_would_need_stores_nothing(int commands)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
         TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
         followers[0].Actors.Hold(static name => name == "storage");
-        MembershipSteps.Add(cluster, "a", 1);
+        for (int i = 0; i < commands; i++)
+            MembershipSteps.Add(cluster, "a", 1);
         cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
 
         TestNode.Order removal = cluster.Leader.Administer(AdministrationAction.RemoveMember, followers[1].Name);
@@ -76,6 +104,24 @@ public sealed class StalledDiskTests
         MembershipSteps.Add(cluster, "a", 1);
         followers[0].Actors.Release();
         MembershipSteps.Done(cluster, removal);
+    }
+
+    [Fact]
+    public void A_learner_whose_disk_stalls_in_an_idle_group_is_promoted_only_afterwards()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader, learner = cluster.AddNewcomer();
+        learner.Start();
+        MembershipSteps.Done(cluster, leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true));
+        cluster.RunFor(500);
+        learner.Actors.Hold(static name => name == "storage");
+
+        TestNode.Order promotion = leader.Administer(AdministrationAction.PromoteMember, learner.Name);
+        cluster.RunFor(3000);
+
+        Assert.Equal(3, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
+        learner.Actors.Release();
+        MembershipSteps.Done(cluster, promotion);
     }
 
     [Theory]

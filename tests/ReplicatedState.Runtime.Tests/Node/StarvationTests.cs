@@ -1,5 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Tests.Administration;
+using ReplicatedState.Runtime.Tests.Distrust;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
 namespace ReplicatedState.Runtime.Tests.Node;
@@ -88,6 +90,21 @@ public sealed class StarvationTests
         cluster.Nodes.ForEach(node => node.IsThreadPoolWaiting = node != healthy);
 
         cluster.RunUntil(() => healthy.Leads(), 4 * TimeoutMs);
+    }
+
+    [Fact]
+    public void A_starved_leader_prefers_its_predecessor_to_a_voter_that_lags()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode first = cluster.Leader;
+        TestNode[] others = [.. cluster.Nodes.Where(node => node != first)];
+        DivergingCluster.MakeLeader(cluster, others[0]);
+        others[1].Actors.Hold(static name => name == "storage");
+        MembershipSteps.Add(cluster, "a", 1);
+
+        others[0].IsThreadPoolWaiting = true;
+
+        cluster.RunUntil(() => first.Leads(), 4 * TimeoutMs);
     }
 
     [Theory]

@@ -13,8 +13,8 @@ internal sealed class Defeats(RaftOptions raft)
     private bool _hadLeader;
     private bool _isAtStake;
 
-    /// <summary>Whether the voter's priority shouldn't count yet.</summary>
-    public bool IsRecent(long nowMs) => _waiver.Holds(nowMs);
+    /// <summary>Until when the voter's priority shouldn't count.</summary>
+    public long WaivedUntilMs => _waiver.UntilMs;
 
     /// <summary>This leader has told a successor to campaign.</summary>
     public void OnTransfer() => _isAtStake = false;

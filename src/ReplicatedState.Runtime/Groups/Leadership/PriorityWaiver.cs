@@ -9,16 +9,17 @@ internal sealed class PriorityWaiver(long firstMs)
 {
     private const long WaiverMsMax = 10 * 60_000;
     private long _lengthMs;
-    private long _untilMs = long.MinValue;
 
-    public bool Holds(long nowMs) => nowMs < _untilMs;
+    public long UntilMs { get; private set; } = long.MinValue;
+
+    public bool Holds(long nowMs) => nowMs < UntilMs;
 
     /// <summary>Begins a waiver. Attempts during one don't lengthen it, and a long time without trouble forgets the earlier ones.</summary>
     public void OnYield(long nowMs)
     {
         if (Holds(nowMs))
             return;
-        _lengthMs = nowMs - WaiverMsMax > _untilMs ? firstMs : Math.Min(2 * _lengthMs, WaiverMsMax);
-        _untilMs = nowMs + _lengthMs;
+        _lengthMs = nowMs - WaiverMsMax > UntilMs ? firstMs : Math.Min(2 * _lengthMs, WaiverMsMax);
+        UntilMs = nowMs + _lengthMs;
     }
 }

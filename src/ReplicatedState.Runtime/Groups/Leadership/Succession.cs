@@ -21,6 +21,7 @@ internal sealed class Succession(
     /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
     private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
+    private readonly PriorityWaiver _lastResort = new(4L * node.Options.Raft.ElectionTimeoutMaxMs);
     private long _leadsSinceMs;
     private bool _isLeaving;
     private RaftId _predecessor;
@@ -29,8 +30,7 @@ internal sealed class Succession(
     private (string Reason, long UntilMs)? _begun;
 
     /// <summary>Whether this node is being removed. As a leader, it would hand over at once.</summary>
-    public bool IsBeingRemoved =>
-        view.State.Members.TryGetValue(node.Identity.RaftId, out Member? own) && own.Standing == MemberStanding.Leaving;
+    public bool IsBeingRemoved => Leaves(node.Identity.RaftId);
 
     /// <inheritdoc cref="ApplyLag.OnClaim"/>
     public void OnClaim(RaftId member, ulong index)
@@ -72,11 +72,16 @@ internal sealed class Succession(
     /// <summary>
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
-    public bool HandOver(string reason) => core.Role == RaftRole.Leader && Note(
-        core.StepDown(voter => Stays(voter) && IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs) && _slightLag.KeepsUp(voter))
-        || StepDown(IsUndrained)
-        || core.StepDown(Stays),
-        reason);
+    public bool HandOver(string reason) => core.Role == RaftRole.Leader
+        && Note(StepDownToServing(core.Clock.MonotonicMs) || StepDown(IsUndrained) || core.StepDown(Stays), reason);
+
+    /// <summary>Transfers leadership for a removal. Writes wait each time, so a voter that can't serve is tried ever more rarely.</summary>
+    public void HandOverForRemoval(long nowMs)
+    {
+        const string Reason = "it is to leave the voters";
+        if (HasReports(nowMs) && !Note(StepDownToServing(nowMs), Reason) && !_lastResort.Holds(nowMs) && HandOver(Reason))
+            _lastResort.OnYield(nowMs);
+    }
 
     /// <summary>
     /// Transfers leadership because the node stops, and returns whether it should wait. The successor may need this node's vote, and
@@ -105,6 +110,8 @@ internal sealed class Succession(
         isPassing = false;
         if (core.Role != RaftRole.Leader)
             return "This node doesn't lead the group.";
+        if (targetName is null && AnyVoterStays() && !core.Status.Configuration.Voters.Any(IsTrustedSuccessor))
+            return "The other voters that answer are halted or in quarantine.";
         if (targetName is null)
             return HandOver(Reason) ? null : "No other voter is near enough to take over.";
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
@@ -138,8 +145,20 @@ internal sealed class Succession(
 
     /// <summary>Transfers leadership to a fit voter, if possible not to the last leader, which may have yielded it too.</summary>
     public bool TransferOnward(string reason, long nowMs) =>
-        Note(StepDown(voter => voter != _predecessor && IsFit(voter, mustTakeEntries: true, nowMs)), reason)
+        Note(StepDown(voter => voter != _predecessor && _slightLag.KeepsUp(voter) && IsFit(voter, mustTakeEntries: true, nowMs)), reason)
         || TransferToFit(reason, mustTakeEntries: true, nowMs);
+
+    /// <summary>Transfers leadership only to a voter whose binary has a version of a machine. Any other would pass it back.</summary>
+    public bool TransferToVersion(string machine, int version, string reason, long nowMs)
+    {
+        return Note(
+            StepDown(voter => HasIt(voter) && IsFit(voter, mustTakeEntries: true, nowMs))
+            || StepDown(voter => HasIt(voter) && reports.IsTrusted(voter)),
+            reason);
+
+        bool HasIt(RaftId voter) =>
+            peers.Find(voter)?.Greeting?.Machines.Any(known => known.Name == machine && known.Version >= version) == true;
+    }
 
     /// <summary>Transfers leadership to a drained voter. It passes leadership back, unless it can see this node's trouble.</summary>
     public bool TransferToDrained(string reason, ulong applied, long nowMs) => Note(
@@ -152,7 +171,7 @@ internal sealed class Succession(
 
     /// <summary>A drained leader still serves, so it transfers leadership only to a voter that would serve as well.</summary>
     public bool TransferWhileDrained(long nowMs) =>
-        Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter)), "it is drained");
+        Note(StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter) && !Leaves(voter)), "it is drained");
 
     /// <summary>Whether a majority of the voters is up and takes entries, without this node.</summary>
     public bool OthersCanCommit(long nowMs)
@@ -174,6 +193,10 @@ internal sealed class Succession(
         return isBegun;
     }
 
+    private bool StepDownToServing(long nowMs) =>
+        StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter))
+        || StepDown(voter => IsFit(voter, mustTakeEntries: false, nowMs) && !IsUndrained(voter) && !_graveLag.Lags(voter));
+
     private bool StepDown(Predicate<RaftId> canLead) =>
         core.StepDown(voter => Stays(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
         || core.StepDown(voter => Stays(voter) && canLead(voter));
@@ -182,6 +205,9 @@ internal sealed class Succession(
         !IsConnected(member) ? "it doesn't answer."
         : _graveLag.Lags(member) ? "it hasn't applied its log, or doesn't answer. Try again when it has caught up."
         : null;
+
+    private bool Leaves(RaftId voter) =>
+        view.State.Members.TryGetValue(voter, out Member? member) && member.Standing == MemberStanding.Leaving;
 
     private bool IsConnected(RaftId member) => peers.Find(member) is { IsConnected: true };
 
@@ -198,6 +224,8 @@ internal sealed class Succession(
 
         return false;
     }
+
+    private bool IsTrustedSuccessor(RaftId voter) => voter != node.Identity.RaftId && Stays(voter) && reports.IsTrusted(voter);
 
     private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
 

@@ -2,6 +2,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Space;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -12,6 +13,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <remarks>A leader first waits for an election timeout, in which other members that can't serve either report that.</remarks>
 internal sealed class Yielding(
     NodeContext node,
+    ClusterGroup group,
     RaftCore core,
     GroupMachineSlot machine,
     GroupVersions versions,
@@ -28,7 +30,10 @@ internal sealed class Yielding(
     private const long CallMsMax = 30_000;
 
     private const string DiskIsFull = "its disk is nearly full";
+    private const string DiskStalls = "its disk stalls";
+    private const string Restores = "it is still reading its snapshot";
     private readonly PriorityWaiver _waiver = new(4L * node.Options.Raft.ElectionTimeoutMaxMs);
+    private long _suspendedUntilMs = long.MinValue;
     private long _nextWhereHungMs = long.MaxValue;
     private bool _hungAsFollower;
     private long _nextWhereStalledMs = long.MaxValue;
@@ -47,11 +52,13 @@ internal sealed class Yielding(
     /// <summary>Checks all reasons.</summary>
     public void Look(long nowMs)
     {
+        // Only with a priority, because a waiver keeps the group awake.
+        bool forfeits = node.Options.Raft.Priority > 0 && (IsSuspended(nowMs) || succession.IsBeingRemoved);
+
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
         core.WaivesPriority = node.IsDrained || space.IsLow || machine.HaltReason is not null || Hangs || LacksVersion
             || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs)
-            || (node.Options.Raft.Priority > 0 // a waiver keeps the group awake
-                && (_waiver.Holds(nowMs) || defeats.IsRecent(nowMs) || succession.IsBeingRemoved));
+            || forfeits;
         // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs)
             && !succession.TransferToFit(DiskIsFull, mustTakeEntries: true, nowMs))
@@ -63,8 +70,19 @@ internal sealed class Yielding(
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
             succession.TransferToFit("its machine is halted", mustTakeEntries: false, nowMs);
-        if (IsDue(installation.Reading is not null, ref _nextWhileRestoringMs, nowMs))
-            succession.TransferToApplied(installation.Reading!.Value, "it is still reading its snapshot", nowMs);
+        if (IsDue(installation.Reading is not null, ref _nextWhileRestoringMs, nowMs)
+            && !succession.TransferToApplied(installation.Reading!.Value, Restores, nowMs))
+            succession.TransferToDrained(Restores, installation.Reading!.Value, nowMs);
+    }
+
+    /// <summary>Whether past trouble keeps the priority from counting. No status shows that, so it is logged.</summary>
+    private bool IsSuspended(long nowMs)
+    {
+        long untilMs = Math.Max(_waiver.UntilMs, defeats.WaivedUntilMs);
+        if (untilMs > Math.Max(nowMs, _suspendedUntilMs))
+            node.Log.PrioritySuspended(group.Id, group.Name, (untilMs - nowMs + 999) / 1000);
+        _suspendedUntilMs = untilMs;
+        return nowMs < untilMs;
     }
 
     /// <summary>Whether a reason has held on this leader for an election timeout, and once again after each further one.</summary>
@@ -93,7 +111,9 @@ internal sealed class Yielding(
         CoreStatus status = core.Status;
         bool stalls = status.Durable.Index == _durable && status.HardState.Commit > _durable;
         _durable = status.Durable.Index;
-        if (IsDue(stalls, ref _nextWhereStalledMs, nowMs) && succession.TransferToFit("its disk stalls", mustTakeEntries: true, nowMs))
+        if (IsDue(stalls, ref _nextWhereStalledMs, nowMs)
+            && (succession.TransferToFit(DiskStalls, mustTakeEntries: true, nowMs)
+                || succession.TransferToDrained(DiskStalls, _durable + 1, nowMs)))
             _waiver.OnYield(nowMs);
     }
 
@@ -141,7 +161,7 @@ internal sealed class Yielding(
         if (core.Role != RaftRole.Leader || nowMs < _nextWithoutVersionMs || !LacksVersion)
             return;
         _nextWithoutVersionMs = nowMs + node.Options.Raft.ElectionTimeoutMinMs;
-        succession.HandOver("its binary lacks the ordered machine version");
+        succession.TransferToVersion(group.Machine, versions.Ordered, "its binary lacks the ordered machine version", nowMs);
     }
 
     /// <summary>
