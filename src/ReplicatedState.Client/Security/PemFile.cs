@@ -1,4 +1,4 @@
-using Microsoft.Win32.SafeHandles;
+using System.Security.Cryptography;
 
 namespace ReplicatedState.Client;
 
@@ -9,23 +9,21 @@ internal static class PemFile
 #pragma warning disable RS0030 // The ban concerns files that the node writes.
     public static string Read(string path) => File.ReadAllText(path);
 
-    /// <summary>When a file was last changed; the default if it can't be opened, which reading it then explains.</summary>
-    public static DateTime LastChangeOf(string path)
+    /// <summary>A hash of a file's content; empty if it can't be opened, which reading it then explains.</summary>
+    /// <remarks>The modification time can't tell two keys apart: copies may keep it, and Nix gives all files the same.</remarks>
+    public static string FingerprintOf(string path)
     {
-        if (!File.Exists(path))
-            return default;
         try
         {
-            if (new FileInfo(path) is { LinkTarget: null } plain)
-                return plain.LastWriteTimeUtc;
-
-            // Kubernetes and certbot exchange links. .NET resolves a relative one wrongly behind a linked directory, so open the file.
-            using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
-            return File.GetLastWriteTimeUtc(file);
+            // A pipe can be read only once, and opening a named one waits for its writer. It has no length.
+            if (!File.Exists(path) || new FileInfo(path) is { LinkTarget: null, Length: 0 })
+                return "";
+            using FileStream file = File.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            return file is { CanSeek: true, Length: > 0 } ? Convert.ToHexString(SHA256.HashData(file)) : "";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            return default;
+            return "";
         }
     }
 #pragma warning restore RS0030

@@ -13,7 +13,7 @@ internal class ReloadedFiles<T>
     private readonly TimeProvider _time;
     private readonly Action<string>? _onProblem;
     private T _current;
-    private DateTime[] _changed;
+    private string[] _fingerprints;
     private long _checkedAt;
     private string? _problem;
 
@@ -25,7 +25,7 @@ internal class ReloadedFiles<T>
     public ReloadedFiles(string[] paths, Func<T> read, TimeProvider time, Action<string>? onProblem)
     {
         (_paths, _read, _time, _onProblem) = (paths, read, time, onProblem);
-        _changed = Array.ConvertAll(paths, PemFile.LastChangeOf);
+        _fingerprints = Array.ConvertAll(paths, PemFile.FingerprintOf);
         _current = read();
         _checkedAt = time.GetTimestamp();
     }
@@ -52,11 +52,11 @@ internal class ReloadedFiles<T>
     {
         try
         {
-            DateTime[] changed = Array.ConvertAll(_paths, PemFile.LastChangeOf);
-            if (changed.SequenceEqual(_changed) && _problem is null)
+            string[] fingerprints = Array.ConvertAll(_paths, PemFile.FingerprintOf);
+            if (fingerprints.SequenceEqual(_fingerprints) && _problem is null)
                 return;
             _current = _read();
-            _changed = changed;
+            _fingerprints = fingerprints;
             _problem = null;
         }
         catch (Exception e) when (e is InvalidConfigurationException or IOException or UnauthorizedAccessException)

@@ -64,6 +64,24 @@ public sealed class CertificateFileTests : IDisposable
         Assert.NotEqual(before, store.Current.Own!.TargetCertificate.SerialNumber);
     }
 
+    [Fact]
+    public void A_renewal_is_noticed_by_the_content_and_not_by_the_modification_time()
+    {
+        string file = _authority.Issue("node.pem", ["n1"]);
+        var time = new FakeTimeProvider();
+        var store = new CertificateStore(new CertificateFiles(file, "", "", ""), time);
+        CertificateSet first = store.Current;
+        File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+        time.Advance(TimeSpan.FromSeconds(2));
+        CertificateSet touched = store.Current;
+
+        File.SetLastWriteTimeUtc(_authority.Issue("node.pem", ["n2"]), DateTime.UnixEpoch);
+        time.Advance(TimeSpan.FromSeconds(2));
+
+        Assert.Equal("CN=n2", store.Current.Own!.TargetCertificate.Subject);
+        Assert.Same(first, touched);
+    }
+
     [SkippableFact]
     public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
     {
