@@ -20,7 +20,7 @@ public sealed record ZoneTreeLogStoreOptions
 
     /// <summary>
     /// How many bytes of zeros are written ahead of the journal's data. So a sync finds the file's size unchanged, and the file system
-    /// needn't commit its own journal. Default: 1 MiB.
+    /// needn't commit its own journal. None are written while syncs cover a quarter of this or more. Default: 1 MiB.
     /// </summary>
     public int ZeroFillBytes { get; init; } = 1024 * 1024;
 

@@ -30,6 +30,8 @@ internal sealed class JournalFileStream : DiskFileStream
     private int _gatheredCount;
     private long _dataEnd;
     private long _allocated;
+    private long _unsyncedBytes;
+    private long _lastSyncedBytes;
 
     public JournalFileStream(IStorageFile file, StoreFailure failure, int zeroFillBytes, bool isSynced)
         : base(file.Path)
@@ -43,6 +45,9 @@ internal sealed class JournalFileStream : DiskFileStream
     }
 
     public override long Length => _dataEnd + _gatheredCount;
+
+    /// <summary>Zeros double the bytes that are written. That costs a large batch more than a change of the file's size does.</summary>
+    private bool AreBatchesLarge => Math.Max(_unsyncedBytes, _lastSyncedBytes) >= _zeroFillBytes / 4;
 
     /// <summary>Truncates the data. Called only during recovery, to remove a torn end.</summary>
     public override void SetLength(long value)
@@ -82,6 +87,7 @@ internal sealed class JournalFileStream : DiskFileStream
             // this sync when it takes over such a file.
             _failure.ThrowIfFailed();
             _file.SyncData();
+            (_lastSyncedBytes, _unsyncedBytes) = (_unsyncedBytes, 0);
         }
         catch (StorageFailedException error)
         {
@@ -104,6 +110,7 @@ internal sealed class JournalFileStream : DiskFileStream
             Array.Resize(ref _gathered, Math.Max(_gathered.Length * 2, _gatheredCount + bytes.Length + 1));
         bytes.CopyTo(_gathered.AsSpan(_gatheredCount));
         _gatheredCount += bytes.Length;
+        _unsyncedBytes += bytes.Length;
     }
 
     protected override void CloseFile()
@@ -129,7 +136,10 @@ internal sealed class JournalFileStream : DiskFileStream
         try
         {
             _failure.ThrowIfFailed();
-            for (long needed = _dataEnd + _gatheredCount + 1; _allocated < needed; _allocated += _zeroFillBytes)
+            long needed = _dataEnd + _gatheredCount + 1;
+            if (AreBatchesLarge)
+                _allocated = Math.Max(_allocated, needed);
+            for (; _allocated < needed; _allocated += _zeroFillBytes)
                 _file.WriteZeros(_allocated, _allocated + _zeroFillBytes);
             _file.Write(_dataEnd, _gathered.AsSpan(0, _gatheredCount + 1));
         }
