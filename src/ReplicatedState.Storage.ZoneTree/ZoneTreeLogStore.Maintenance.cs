@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using ZoneTree;
 using ZoneTree.Core;
 using ZoneTree.Options;
+using ZoneTree.Segments;
 
 namespace ReplicatedState.Storage.ZoneTree;
 
@@ -19,8 +20,7 @@ public sealed partial class ZoneTreeLogStore
 
     private readonly DiskSegmentOptions _merged;
     private int _rowBytesMax;
-    private long _countedBytes;
-    private long _countedRows;
+    private int _frozenOwnRows;
     private long _readBytes;
     private long _segmentBytes;
     private long _frozenBytes;
@@ -30,6 +30,7 @@ public sealed partial class ZoneTreeLogStore
     private bool _isQuiet;
     private bool _compactedSinceMerge;
     private Thread? _merge;
+    private volatile PartCutter? _cutter;
     private MergeResult _mergeResult;
 
     /// <inheritdoc/>
@@ -82,7 +83,10 @@ public sealed partial class ZoneTreeLogStore
     /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
     private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _mergedBytes >= _options.SegmentBytes;
 
-    private HashSet<string> MergedFiles => [.. _tree.Maintenance.DiskSegment.GetFiles().Select(static file => file.FileName)];
+    private HashSet<string> MergedFiles => FilesOf(_tree.Maintenance.DiskSegment);
+
+    private static HashSet<string> FilesOf(IDiskSegment<long, byte[]> merged) =>
+        [.. merged.GetFiles().Select(static file => file.FileName)];
 
     /// <summary>
     /// Starts a new writable segment. ZoneTree then prepares the next one on a pool thread, which includes syncs. The store waits for that,
@@ -96,6 +100,12 @@ public sealed partial class ZoneTreeLogStore
         _isQuiet = false;
         _frozenBytes += _segmentBytes;
         _segmentBytes = 0;
+        _frozenOwnRows = 0;
+        foreach (GroupLog log in _groups.Values)
+        {
+            log.FrozenThrough = log.LastIndex;
+            _frozenOwnRows += log.OwnRows;
+        }
     }
 
     /// <summary>Writes that outrun a merge stay in memory. So syncs are slowed down at half of the limit, and writes wait at it.</summary>
@@ -114,7 +124,7 @@ public sealed partial class ZoneTreeLogStore
         _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
     }
 
-    private void BeginMerge()
+    private void BeginMerge(bool freesAll = false)
     {
         _compactedSinceMerge = false;
         foreach (GroupLog log in _groups.Values)
@@ -122,7 +132,8 @@ public sealed partial class ZoneTreeLogStore
         _mergingBytes = _frozenBytes;
         // To read a row, ZoneTree copies its rest again for every block that it spans. Each file records its own block size.
         _merged.CompressionBlockSize = Math.Max(MergedBlockBytesMin, _rowBytesMax / 2);
-        SizeParts();
+        var rows = new LiveRows(_frozenOwnRows, _groups.Values);
+        _cutter = new PartCutter(rows, new MergePlan(rows, StoredParts(), _options.FrozenBytesMax, freesAll), _merged);
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
         if (!_options.MergeOnOwnThread)
@@ -132,23 +143,32 @@ public sealed partial class ZoneTreeLogStore
         }
     }
 
-    private void SizeParts()
+    private IEnumerable<StoredPart> StoredParts()
     {
-        long entries = _groups.Values.Sum(static log => (long)(log.LastIndex - log.Base.Index));
-        long rowBytes = _countedBytes / Math.Max(1, _countedRows);
-        _merged.MinimumRecordCount = PartSize.RowsOf(entries, Math.Max(1, rowBytes), _options.FrozenBytesMax);
-        _merged.MaximumRecordCount = 2 * _merged.MinimumRecordCount;
-        (_countedBytes, _countedRows) = (0, 0);
+        IDiskSegment<long, byte[]> merged = _tree.Maintenance.DiskSegment;
+        (long[] firstKeys, long[] lastKeys) = (merged.GetFirstKeysOfEveryPart(), merged.GetLastKeysOfEveryPart());
+        for (int i = 0; i < firstKeys.Length; i++)
+            yield return new StoredPart(firstKeys[i], lastKeys[i], merged.GetPart(i).Length, _files.BytesOf(FilesOf(merged.GetPart(i))));
     }
+
+    /// <summary>
+    /// ZoneTree rewrites a part whose first row is deleted. So the first row of a kept part counts as live, even if it is compacted. Nobody
+    /// reads below the base of a log.
+    /// </summary>
+    private bool IsDeleted(in long key, in byte[] value) =>
+        value.Length == 0 || (_prefixes.IsBelow(key) && _cutter?.CanSkipPart(key) != true);
 
     /// <summary>Merges all segments into one on disk, and waits for the result.</summary>
     private void MergeAll()
     {
         try
         {
+            // ZoneTree merges nothing without a new row, and the last merge may have kept compacted entries.
+            if (_segmentBytes == 0 && _groups.Values.MinBy(static log => log.Slot) is { } first)
+                WriteSlot(first.Slot, first.Group);
             if (_segmentBytes > 0)
                 Freeze();
-            BeginMerge();
+            BeginMerge(freesAll: true);
             _merge?.Join();
             EndMerge();
         }
@@ -164,7 +184,7 @@ public sealed partial class ZoneTreeLogStore
             return false;
         // The thread has ended. Join makes all its writes visible to this thread.
         _merge.Join();
-        _merge = null;
+        (_merge, _cutter) = (null, null);
         _failure.ThrowIfFailed();
         if (_mergeResult is not (MergeResult.SUCCESS or MergeResult.NOTHING_TO_MERGE))
             throw new StorageFailedException(

@@ -27,11 +27,12 @@ public sealed partial class ZoneTreeLogStore
             .SetComparer(new Int64ComparerAscending())
             .SetKeySerializer(new LogKeySerializer())
             .SetValueSerializer(new BytesSerializer())
-            .SetIsDeletedDelegate(_prefixes.IsDeleted)
+            .SetIsDeletedDelegate(IsDeleted)
             .SetIsRangeDeletedDelegate(_prefixes.IsRangeDeleted)
             .SetMarkValueDeletedDelegate((ref byte[] value) => value = LogRecord.Deleted)
             .SetDataDirectory(directory)
-            .Configure(tree => Configure(tree, options));
+            .Configure(tree => Configure(tree, options))
+            .Configure(tree => tree.MergeFilterFactory = _ => _cutter);
         _tree = factory.OpenOrCreate();
         _merged = factory.Options.DiskSegmentOptions;
         _tree.Maintenance.OnMergeOperationEnded += OnMergeEnded;
@@ -67,9 +68,9 @@ public sealed partial class ZoneTreeLogStore
 
             // The last process may have ended between a compaction and its merge.
             store._mergedBytes = store._files.BytesOf(store.MergedFiles);
-            long replayedBytes = store.ReplayedBytes();
-            store._segmentBytes = replayedBytes; // the check has counted the merged rows too
-            store._compactedSinceMerge = Math.Max(store._mergedBytes, replayedBytes) > 2 * store._countedBytes;
+            long liveBytes = store._segmentBytes; // the check has counted the merged rows too
+            store._segmentBytes = store.ReplayedBytes();
+            store._compactedSinceMerge = Math.Max(store._mergedBytes, store._segmentBytes) > 2 * liveBytes;
             if (store._options.MergeOnOpen)
                 store.MergeAll();
             return store;
@@ -182,7 +183,7 @@ public sealed partial class ZoneTreeLogStore
             if (entryTerm < term)
                 throw Contradiction(log, $"entry {index} is of term {entryTerm}, after one of term {term}");
             term = entryTerm;
-            log.LastIndex = index;
+            log.OnAppended(index, iterator.CurrentValue.Length + RowOverheadBytes);
             CountRow(iterator.CurrentValue);
         }
 

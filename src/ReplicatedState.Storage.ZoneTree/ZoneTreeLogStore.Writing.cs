@@ -16,12 +16,17 @@ public sealed partial class ZoneTreeLogStore
         if (slot >= LogKey.SlotsMax)
             throw new StorageFailedException(
                 $"The log store in {_directory} has the maximum of {LogKey.SlotsMax - 1} groups, so it can't add group {group}.");
-        long key = LogKey.Row(slot, RecordType.Slot);
-        Put(key, LogRecord.OfSlot(key, group));
+        WriteSlot(slot, group);
         _slotsUsed = slot;
         log = new GroupLog(group, slot);
         _groups[group] = log;
         return log;
+    }
+
+    private void WriteSlot(int slot, GroupId group)
+    {
+        long key = LogKey.Row(slot, RecordType.Slot);
+        Put(key, LogRecord.OfSlot(key, group));
     }
 
     private void WriteHardState(GroupLog log, HardState state)
@@ -35,8 +40,9 @@ public sealed partial class ZoneTreeLogStore
     {
         Invariant.Holds(entry.Index == log.LastIndex + 1, "entries are written without gaps");
         long key = LogKey.Entry(log.Slot, entry.Index);
-        Put(key, LogRecord.OfEntry(key, entry));
-        log.LastIndex = entry.Index;
+        byte[] record = LogRecord.OfEntry(key, entry);
+        Put(key, record);
+        log.OnAppended(entry.Index, record.Length + RowOverheadBytes);
     }
 
     private void Truncate(GroupLog log, ulong from)
@@ -87,9 +93,7 @@ public sealed partial class ZoneTreeLogStore
     private void CountRow(byte[] record)
     {
         _segmentBytes += record.Length + RowOverheadBytes;
-        _countedBytes += record.Length + RowOverheadBytes;
         _bytesSinceTrim += record.Length + RowOverheadBytes;
-        _countedRows++;
         _rowBytesMax = Math.Max(_rowBytesMax, record.Length);
     }
 }

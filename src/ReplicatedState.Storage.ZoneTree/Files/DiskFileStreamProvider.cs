@@ -73,7 +73,7 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
             if (SegmentFiles.Includes(path))
             {
                 if (access != FileAccess.Read)
-                    return new PlainFileStream(_segments.Create(path), _failure, writable: true, () => Attempt(() => _segments.Seal(path)));
+                    return new PlainFileStream(_segments.Create(path), _failure, writable: true);
                 _segments.Check(path);
             }
 

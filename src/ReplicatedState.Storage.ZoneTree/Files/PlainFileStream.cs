@@ -3,8 +3,7 @@ using ReplicatedState.Runtime.Storage;
 namespace ReplicatedState.Storage.ZoneTree;
 
 /// <summary>A file for metadata or merged segments. Small writes are buffered; all other operations go directly to the file.</summary>
-internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, bool writable, Action? closed = null)
-    : DiskFileStream(file.Path)
+internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, bool writable) : DiskFileStream(file.Path)
 {
     private readonly byte[] _gathered = new byte[writable ? 64 * 1024 : 0];
     private long _gatheredAt;
@@ -79,9 +78,6 @@ internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, b
         {
             file.Dispose();
         }
-
-        if (!failure.HasFailed)
-            closed?.Invoke();
     }
 
     private void Drain()

@@ -1,9 +1,8 @@
-using System.IO.Hashing;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Storage.ZoneTree;
 
-/// <summary>The files of merged segments. Each is written once, and gets a checksum in a file beside it.</summary>
+/// <summary>The files of merged segments. Each is written once, and gets a checksum in a file beside it when it is synced.</summary>
 /// <remarks>
 /// ZoneTree doesn't check its indexes and lists of parts. A flipped bit in them hides entries, or overflows the stack. A file without a
 /// checksum is from an earlier release, and is accepted.
@@ -22,10 +21,8 @@ internal sealed class SegmentFiles(IDisk disk)
     {
         Delete(Path.Combine(Path.GetDirectoryName(path)!, Path.GetFileName(path).Split('.')[0] + ".multi"));
         Delete(path);
-        return disk.Open(path, FileOpenMode.New);
+        return new HashedFile(disk.Open(path, FileOpenMode.New), checksum => WriteChecksum(path, checksum));
     }
-
-    public void Seal(string path) => disk.Replace(path + Suffix, ChecksumOf(path));
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
     public void Check(string path)
@@ -33,8 +30,9 @@ internal sealed class SegmentFiles(IDisk disk)
         if (!disk.FileExists(path + Suffix))
             return;
         using IStorageFile file = disk.Open(path + Suffix, FileOpenMode.Existing);
+        using var content = new HashedFile(disk.Open(path, FileOpenMode.Existing));
         Span<byte> expected = stackalloc byte[sizeof(ulong)];
-        if (!expected[..file.Read(0, expected)].SequenceEqual(ChecksumOf(path)))
+        if (!expected[..file.Read(0, expected)].SequenceEqual(content.Checksum()))
             throw new InvalidDataException($"{path} doesn't fit its checksum");
     }
 
@@ -44,13 +42,11 @@ internal sealed class SegmentFiles(IDisk disk)
             disk.Delete(file);
     }
 
-    private byte[] ChecksumOf(string path)
+    /// <summary>A torn checksum does no harm: ZoneTree uses a new segment only after this call and a sync of the directory.</summary>
+    private void WriteChecksum(string path, byte[] checksum)
     {
-        using IStorageFile file = disk.Open(path, FileOpenMode.Existing);
-        var hash = new XxHash3();
-        byte[] piece = new byte[Math.Min(file.Length, 64 * 1024)];
-        for (long at = 0, end = file.Length; at < end; at += piece.Length)
-            hash.Append(piece.AsSpan(0, file.Read(at, piece)));
-        return hash.GetCurrentHash();
+        using IStorageFile file = disk.Open(path + Suffix, FileOpenMode.ExistingOrNew);
+        file.Write(0, checksum);
+        file.SyncData();
     }
 }

@@ -34,11 +34,26 @@ internal sealed class GroupLog(GroupId group, int slot)
         set => Volatile.Write(ref _lastIndex, value);
     }
 
+    /// <summary>The entries that were compacted since the last merge began. Storage thread only, like all that follows.</summary>
+    public ulong CompactedEntries { get; set; }
+
+    /// <summary>The last index when the newest segment was frozen. A merge sees the log as it was then.</summary>
+    public ulong FrozenThrough { get; set; }
+
+    /// <summary>The moving average of the entries' sizes.</summary>
+    public double RowBytes { get; private set; }
+
+    /// <summary>The rows that describe this log in slot 0.</summary>
+    public int OwnRows => 1 + (HardState == default ? 0 : 1) + (ReferenceEquals(Snapshot, SnapshotMeta.None) ? 0 : 1);
+
+    public void OnAppended(ulong index, int rowBytes)
+    {
+        RowBytes += (rowBytes - RowBytes) / (index - Base.Index);
+        LastIndex = index;
+    }
+
     private sealed class StrongPosition(LogPosition value)
     {
         public LogPosition Value => value;
     }
-
-    /// <summary>The entries that were compacted since the last merge began. Storage thread only.</summary>
-    public ulong CompactedEntries { get; set; }
 }

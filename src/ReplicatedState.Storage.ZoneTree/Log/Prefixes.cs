@@ -28,15 +28,14 @@ internal sealed class Prefixes
         Volatile.Write(ref current[slot], firstLive);
     }
 
-    public bool IsDeleted(in long key, in byte[] value) => value.Length == 0 || IsBelow(key);
-
     /// <summary>
     /// Whether all rows from the first to the last key are deleted. If so, a merge drops this part of a segment without reading it.
     /// </summary>
     public bool IsRangeDeleted(in long firstKey, in byte[] firstValue, in long lastKey, in byte[] lastValue) =>
         LogKey.SlotOf(firstKey) == LogKey.SlotOf(lastKey) && IsBelow(lastKey);
 
-    private bool IsBelow(long key)
+    /// <summary>Whether the key is that of a compacted entry.</summary>
+    public bool IsBelow(long key)
     {
         ulong[] firstLive = _firstLive;
         int slot = LogKey.SlotOf(key);

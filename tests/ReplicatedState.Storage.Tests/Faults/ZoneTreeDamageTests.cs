@@ -34,7 +34,8 @@ public sealed class ZoneTreeDamageTests
             Assert.True(store.Maintain());
         }
 
-        string segment = _disk.ListFiles(Directory).First(name => name.EndsWith(".data.z", StringComparison.Ordinal));
+        // The first part has only the store's own rows.
+        string segment = _disk.ListFiles(Directory).Where(name => name.EndsWith(".data.z", StringComparison.Ordinal)).ElementAt(1);
         _disk.FlipBit($"{Directory}/{segment}", offset: 900, bit: 1);
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(_disk, Directory, Options));
         Assert.Contains(segment, refusal.Message, StringComparison.Ordinal);
@@ -42,6 +43,24 @@ public sealed class ZoneTreeDamageTests
         _disk.Delete($"{Directory}/{segment}.sum"); // as an earlier release leaves it
         refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(_disk, Directory, Options));
         Assert.Contains("group 3", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Damage_in_a_merged_segment_is_refused_although_the_store_was_never_closed()
+    {
+        using ZoneTreeLogStore store = ZoneTreeLogStore.Open(_disk, Directory, Options with { SegmentBytes = 4096, FrozenBytesMax = 4096 });
+        Fill(store, 60);
+        store.Maintain();
+        string[] files = [.. _disk.ListFiles(Directory).Where(SegmentFiles.Includes)];
+
+        Assert.NotEmpty(files);
+        Assert.All(files, file =>
+        {
+            SimulatedDisk killed = _disk.Copy(1);
+            killed.FlipBit($"{Directory}/{file}", offset: 20, bit: 1);
+            StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(killed, Directory, Options));
+            Assert.Contains($"{file} doesn't fit its checksum", refusal.Message, StringComparison.Ordinal);
+        });
     }
 
     [Fact]

@@ -6,7 +6,7 @@ using static ReplicatedState.Storage.Tests.Log.Operations;
 
 namespace ReplicatedState.Storage.Tests.Log;
 
-/// <summary>Long logs, whose merged segment has many parts. ZoneTree cuts them at random, so the crash sweep can't repeat them.</summary>
+/// <summary>Long logs, whose merged segment has many parts.</summary>
 public sealed class ZoneTreePartTests
 {
     private const string Directory = "/data/raft";
@@ -89,15 +89,6 @@ public sealed class ZoneTreePartTests
 
         Assert.InRange(step, 10, int.MaxValue);
     }
-
-    [Theory]
-    [InlineData(10_000, 400, 83_886)] // small commands: parts of half a merge
-    [InlineData(32_000_000, 400, 1_000_000)] // at most 32 parts
-    [InlineData(10_000, 100_000, 1000)]
-    [InlineData(10_000, 4_000_000, 5000)] // the outer rows of two parts take 16 MB
-    [InlineData(10_000, 100_000_000, 10_000)]
-    public void Parts_grow_with_the_log_so_that_their_files_and_outer_rows_stay_few(long entries, long rowBytes, int rows) =>
-        Assert.Equal(rows, PartSize.RowsOf(entries, rowBytes, mergeBytes: 64 << 20));
 
     private static bool TryMerge(SimulatedDisk disk, int failsAtStep, bool cutsPower)
     {

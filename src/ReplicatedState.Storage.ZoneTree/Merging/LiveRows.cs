@@ -1,0 +1,50 @@
+namespace ReplicatedState.Storage.ZoneTree;
+
+/// <summary>Numbers the rows that a merge will leave, in the order of their keys: the store's own, then the entries of each log.</summary>
+internal sealed class LiveRows
+{
+    private readonly List<Log> _bySlot;
+
+    /// <param name="ownRows">How many rows slot 0 has. Their bytes aren't counted.</param>
+    /// <param name="logs">The logs, in any order.</param>
+    public LiveRows(int ownRows, IEnumerable<GroupLog> logs)
+    {
+        _bySlot = [new Log(0, ownRows, FirstIndex: 0, RowBytes: 0, BytesBefore: 0)];
+        foreach (GroupLog log in logs.OrderBy(static log => log.Slot))
+        {
+            while (_bySlot.Count < log.Slot)
+                _bySlot.Add(new Log(Count, Count, FirstIndex: 0, RowBytes: 0, Bytes));
+            long rows = Math.Max(0, (long)log.FrozenThrough - (long)log.Base.Index);
+            _bySlot.Add(new Log(Count, Count + rows, (long)log.Base.Index + 1, (long)log.RowBytes, Bytes));
+        }
+    }
+
+    public IReadOnlyList<Log> Logs => _bySlot;
+
+    public long Count => _bySlot[^1].End;
+
+    /// <summary>An estimate, like all sizes here: each row counts with the average of its log.</summary>
+    public long Bytes => _bySlot[^1].BytesBefore + _bySlot[^1].Bytes;
+
+    public Log LogOf(long key) => _bySlot[LogKey.SlotOf(key)];
+
+    /// <summary>The rows before the key of an entry, which needn't be live itself.</summary>
+    public long CountBefore(long key)
+    {
+        Log log = LogOf(key);
+        return Math.Clamp(log.Start + (long)LogKey.IndexOf(key) - log.FirstIndex, log.Start, log.End);
+    }
+
+    /// <summary>The size of the rows before the key of an entry.</summary>
+    public long BytesBefore(long key)
+    {
+        Log log = LogOf(key);
+        return log.BytesBefore + ((CountBefore(key) - log.Start) * log.RowBytes);
+    }
+
+    /// <summary>The rows of one slot: from number <paramref name="Start"/> up to, but without, <paramref name="End"/>.</summary>
+    public readonly record struct Log(long Start, long End, long FirstIndex, long RowBytes, long BytesBefore)
+    {
+        public long Bytes => (End - Start) * RowBytes;
+    }
+}

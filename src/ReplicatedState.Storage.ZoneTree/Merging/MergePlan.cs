@@ -1,0 +1,137 @@
+namespace ReplicatedState.Storage.ZoneTree;
+
+/// <summary>Chooses the parts of the merged segment that a merge keeps as they are, and where it cuts the rest into new ones.</summary>
+/// <remarks>
+/// ZoneTree can keep a part that no new row touches, and drops a compacted one without reading it. So a long log gets parts of its own,
+/// and most of its entries are merged only once. But each part holds open files, and its first and last row stay in memory. So short logs
+/// share parts, and small neighbours are joined. A plan that doesn't fit the rows costs time, but no data.
+/// </remarks>
+internal sealed class MergePlan
+{
+    /// <summary>About this many full parts hold all logs.</summary>
+    private const int FullPartsMax = 24;
+
+    /// <summary>ZoneTree keeps only parts that are longer than the first new one, and can't end that before its second row.</summary>
+    private const int KeptRowsMin = 3;
+
+    private readonly LiveRows _rows;
+    private readonly List<StoredPart> _usable;
+    private readonly List<Part> _parts = [];
+
+    /// <summary>A part of this size isn't joined with others.</summary>
+    private readonly long _fullBytes;
+
+    /// <summary>Less isn't worth a part of its own. It is at most half a full part, so growing logs keep their parts.</summary>
+    private readonly long _smallBytes;
+
+    /// <param name="rows">What the merge will leave.</param>
+    /// <param name="stored">The present parts, in order.</param>
+    /// <param name="mergeBytes">The bytes of new rows at which a merge begins.</param>
+    /// <param name="freesAll">Whether a single compacted entry is a reason to rewrite its part.</param>
+    public MergePlan(LiveRows rows, IEnumerable<StoredPart> stored, long mergeBytes, bool freesAll)
+    {
+        _rows = rows;
+        _usable = [.. stored.Where(part => IsUsable(part, freesAll))];
+        double rowBytes = Math.Max(1, rows.Logs.Sum(static log => (double)log.Bytes * log.RowBytes) / Math.Max(1, rows.Bytes));
+        long allBytes = Math.Max(rows.Bytes, _usable.Sum(BytesOf));
+
+        // The outer rows of the full parts take a quarter of mergeBytes. There can be four times as many small ones.
+        long fullParts = (long)Math.Clamp(mergeBytes / rowBytes / 8, 1, FullPartsMax);
+        _fullBytes = Math.Max(mergeBytes / 2, allBytes / fullParts) + 1;
+        _smallBytes = Math.Max(mergeBytes / 64, allBytes / Math.Min(4 * fullParts, 2 * FullPartsMax)) + 1;
+        foreach (StoredPart kept in WithoutJoined(_usable.Where(part => BytesOf(part) >= _smallBytes)))
+        {
+            CutUpTo(StartOf(kept));
+            CutAt(EndOf(kept));
+        }
+
+        CutUpTo(rows.Count);
+    }
+
+    /// <summary>The parts after the merge, in order.</summary>
+    public IReadOnlyList<Part> Parts => _parts;
+
+    private long Planned => _parts.Count == 0 ? 0 : _parts[^1].End;
+
+    private long StartOf(StoredPart part) => _rows.CountBefore(part.FirstKey);
+
+    private long EndOf(StoredPart part) => _rows.CountBefore(part.LastKey + 1);
+
+    /// <summary>The size of the live rows. The files tell if they are larger than the average of their log.</summary>
+    private long BytesOf(StoredPart part) => Math.Max(
+        _rows.BytesBefore(part.LastKey + 1) - _rows.BytesBefore(part.FirstKey), part.Bytes / part.Rows * (EndOf(part) - StartOf(part)));
+
+    /// <summary>
+    /// A part of several logs must be unchanged. Another may begin with compacted entries, until they are half of it: otherwise each merge
+    /// would rewrite the oldest part of a busy log.
+    /// </summary>
+    private bool IsUsable(StoredPart part, bool freesAll)
+    {
+        if (part.FirstKey < LogKey.FirstEntry || part.Rows < KeptRowsMin)
+            return false;
+        long live = EndOf(part) - StartOf(part);
+        return freesAll || LogKey.SlotOf(part.FirstKey) != LogKey.SlotOf(part.LastKey) ? live == part.Rows : 2 * live > part.Rows;
+    }
+
+    /// <summary>
+    /// Leaves out the parts that are joined with the rows that are written behind them. A part waits until those have half its size, so
+    /// an entry is rewritten only a few times before its part is full.
+    /// </summary>
+    private Stack<StoredPart> WithoutJoined(IEnumerable<StoredPart> parts)
+    {
+        var kept = new Stack<StoredPart>();
+        foreach (StoredPart part in parts.Reverse())
+        {
+            LiveRows.Log log = _rows.LogOf(part.LastKey);
+            long rewrittenUpTo = kept.TryPeek(out StoredPart next) ? Math.Min(StartOf(next), log.End) : log.End;
+            long following = (rewrittenUpTo - EndOf(part)) * log.RowBytes;
+            if (Math.Max(BytesOf(part), following) >= _fullBytes || BytesOf(part) > 2 * following)
+                kept.Push(part);
+        }
+
+        return kept;
+    }
+
+    /// <summary>Divides the rows between the planned ones and a number into new parts.</summary>
+    private void CutUpTo(long limit)
+    {
+        long sharedBytes = 0;
+        foreach (LiveRows.Log log in _rows.Logs)
+        {
+            (long start, long end) = (Math.Max(log.Start, Planned), Math.Min(log.End, limit));
+            if (start >= end)
+                continue;
+            long bytes = (end - start) * log.RowBytes;
+            if (log.Bytes >= _smallBytes && log.End - log.Start >= KeptRowsMin)
+            {
+                long pieces = Math.Max(1, bytes / _fullBytes);
+                for (long piece = 0; piece <= pieces; piece++)
+                    CutAt(start + ((end - start) * piece / pieces));
+                sharedBytes = 0;
+            }
+            else if ((sharedBytes += bytes) >= _fullBytes)
+            {
+                CutAt(end);
+                sharedBytes = 0;
+            }
+        }
+
+        CutAt(limit);
+    }
+
+    /// <summary>Plans the next part. It is kept if it exists already, also a small one that has no neighbour to join.</summary>
+    private void CutAt(long end)
+    {
+        if (end <= Planned)
+            return;
+        int same = _usable.FindIndex(part => StartOf(part) == Planned && EndOf(part) == end);
+
+        // ZoneTree can't end a part of one row, such as the entry of a new term in an idle log. It would rewrite the kept part behind it.
+        if (same >= 0 && _parts is [.., var before, var last] && last.End - before.End == 1)
+            _parts.RemoveAt(_parts.Count - 2);
+        _parts.Add(new Part(end, same < 0 ? null : _usable[same]));
+    }
+
+    /// <summary>A part that ends before the live row number <paramref name="End"/>. It is new unless <paramref name="Kept"/>.</summary>
+    public readonly record struct Part(long End, StoredPart? Kept);
+}

@@ -1,0 +1,4 @@
+namespace ReplicatedState.Storage.ZoneTree;
+
+/// <summary>A part of the merged segment. Its rows and bytes include the entries that were compacted since it was written.</summary>
+internal readonly record struct StoredPart(long FirstKey, long LastKey, long Rows, long Bytes);
