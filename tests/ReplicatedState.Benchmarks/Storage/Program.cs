@@ -54,7 +54,7 @@ log.SetAction(call =>
 
     return 0;
 });
-return new RootCommand("Measures the log stores.") { log }.Parse(args).Invoke();
+return new RootCommand("Measures the log stores.") { log, new SteadyCommand() }.Parse(args).Invoke();
 
 static Appender Open(string name, int batch, int payloadBytes, PostgresServer? server)
 {
