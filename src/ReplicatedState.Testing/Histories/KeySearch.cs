@@ -6,10 +6,10 @@ namespace ReplicatedState.Testing.Histories;
 /// doesn't use recursion.
 /// </summary>
 /// <remarks>
-/// Four rules keep the search short. Open operations that only read and have the right answer are placed at once, because that excludes no
+/// Five rules keep the search short. Open operations that only read and have the right answer are placed at once, because that excludes no
 /// order. Of equal unknown operations, the earliest comes first. An unknown operation isn't placed if it changes nothing, or if the next
 /// one has the same effect without it. Configurations are identified by their open operations only, so that the memory for each depends on
-/// the concurrency.
+/// the concurrency. States that the history can't tell apart count as one.
 /// </remarks>
 internal sealed class KeySearch<TState, TInput, TOutput>
     where TState : IEquatable<TState>?
@@ -19,6 +19,7 @@ internal sealed class KeySearch<TState, TInput, TOutput>
     private readonly ISequentialModel<TState, TInput, TOutput> _model;
     private readonly KeyHistory<TInput, TOutput> _history;
     private readonly SearchMemo<TState> _memo;
+    private readonly Predicate<TState>? _isHidden;
     private readonly int _knownWords;
     private readonly ulong[] _bits;
     private readonly bool[] _placed;
@@ -32,12 +33,15 @@ internal sealed class KeySearch<TState, TInput, TOutput>
     private readonly HashSet<ValueTuple<TState>> _states = [];
     private int _position;
     private TState _state;
+    private ValueTuple<TState>? _firstHidden;
+    private bool _hasSkippedHidden;
 
     public KeySearch(ISequentialModel<TState, TInput, TOutput> model, KeyHistory<TInput, TOutput> history)
     {
         _model = model;
         _history = history;
         _state = model.Initial;
+        _isHidden = (model as IHiddenStates<TState, TInput, TOutput>)?.HiddenIn(history);
         _knownWords = (history.Slots + 63) / 64;
         int unknownWords = (history.Unknown.Length + 63) / 64;
         _bits = new ulong[_knownWords + unknownWords];
@@ -60,6 +64,9 @@ internal sealed class KeySearch<TState, TInput, TOutput>
     /// <summary>States of the configurations that explained this many returns, limited to as many as a drawing can show.</summary>
     public IEnumerable<TState> StatesThere => _states.Select(s => s.Item1);
 
+    /// <summary>Whether one of <see cref="StatesThere"/> may stand for other hidden states.</summary>
+    public bool HasOtherStatesThere => _hasSkippedHidden && StatesThere.Any(state => _isHidden!(state));
+
     /// <summary>The number of configurations that were explored.</summary>
     public long Explored => _memo.Count;
 
@@ -80,7 +87,7 @@ internal sealed class KeySearch<TState, TInput, TOutput>
             Settle(returns);
             if (_position >= returns)
                 return HistoryVerdict.Linearizable;
-            bool isNew = _memo.TryAdd(_position, _bits, _state);
+            bool isNew = TryVisit();
             if (isNew)
             {
                 if (IsExhausted(budget, deadlineMs))
@@ -95,6 +102,14 @@ internal sealed class KeySearch<TState, TInput, TOutput>
             if (!Backtrack())
                 return HistoryVerdict.NotLinearizable;
         }
+    }
+
+    private bool TryVisit()
+    {
+        bool isHidden = _isHidden?.Invoke(_state) == true;
+        bool isNew = _memo.TryAdd(_position, _bits, isHidden ? (_firstHidden ??= new ValueTuple<TState>(_state)).Item1 : _state);
+        _hasSkippedHidden |= isHidden && !isNew;
+        return isNew;
     }
 
     /// <summary>

@@ -28,11 +28,10 @@ internal static class ViolationReport
         ];
         List<Operation<TInput, TOutput>> unknown =
             [.. history.Unknown.Take(history.UnknownOpen[failed.Furthest]).Where(o => !placed.Contains(o))];
-        List<TState> states = [.. failed.StatesThere];
 
         var names = new OperationNames<TInput, TOutput>(
             model.DescribeInput, (input, output) => model.DescribeOutput(input, output));
-        string explanation = Explain(model, history, misfit, prefix, unplaced, unknown, states, names);
+        string explanation = Explain(model, history, misfit, prefix, unplaced, unknown, failed, names);
         return new HistoryViolation<TInput, TOutput>
         {
             Key = history.Key,
@@ -53,10 +52,12 @@ internal static class ViolationReport
         List<Operation<TInput, TOutput>> prefix,
         List<Operation<TInput, TOutput>> unplaced,
         List<Operation<TInput, TOutput>> unknown,
-        List<TState> states,
+        KeySearch<TState, TInput, TOutput> failed,
         OperationNames<TInput, TOutput> names)
         where TState : IEquatable<TState>?
     {
+        List<TState> states = [.. failed.StatesThere];
+        string others = failed.HasOtherStatesThere ? ", or another that no client saw" : "";
         var text = new StringBuilder();
         text.Append(
             CultureInfo.InvariantCulture,
@@ -64,8 +65,9 @@ internal static class ViolationReport
             + $"{names.Full(misfit)} fits nowhere.");
         IEnumerable<string> right = states.Select(s => model.DescribeOutput(misfit.Input, model.Apply(s, misfit.Input, out _))).Distinct();
         text.Append(
-            CultureInfo.InvariantCulture, $" With what had happened by then the answer could only have been {Listed(right, " or ")};");
-        text.Append(CultureInfo.InvariantCulture, $" the state {Listed(states.Select(model.DescribeState).Distinct(), " or ")}.");
+            CultureInfo.InvariantCulture,
+            $" With what had happened by then the answer could only have been {Listed(right, " or ")}{others};");
+        text.Append(CultureInfo.InvariantCulture, $" the state {Listed(states.Select(model.DescribeState).Distinct(), " or ")}{others}.");
         text.Append(CultureInfo.InvariantCulture, $" The {prefix.Count} operations before it can be explained");
         text.Append(
             prefix.Count == 0 ? "." : $", in an order that ends with {string.Join(", ", prefix.TakeLast(Named).Select(names.Short))}.");

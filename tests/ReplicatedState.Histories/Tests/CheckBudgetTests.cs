@@ -39,6 +39,25 @@ public sealed class CheckBudgetTests
     }
 
     [Fact]
+    public void Orders_of_appends_that_no_client_saw_count_as_one()
+    {
+        HistoryCheck<RegisterCall, RegisterResult> check = LinearizabilityChecker.Check(
+            RegisterModel.Register, TooHard().TakeLast(13), new CheckBudget { StatesMax = 1 << 12 });
+        Assert.Equal(HistoryVerdict.NotLinearizable, check.Verdict);
+        Assert.Contains("or another that no client saw", check.Violation!.Explanation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_history_with_many_overwritten_appends_is_decided()
+    {
+        List<Operation<RegisterCall, RegisterResult>> history = RandomHistory.Make(
+            1098086075827226829, operations: 130, values: 0, spread: 8, unknownPerMille: 0, appends: true);
+        HistoryCheck<RegisterCall, RegisterResult> check = LinearizabilityChecker.Check(
+            RegisterModel.Register, history, new CheckBudget { StatesMax = 50_000 });
+        Assert.True(check.Verdict == HistoryVerdict.Linearizable, check.Violation?.Explanation ?? check.Doubt);
+    }
+
+    [Fact]
     public void An_exhausted_budget_gives_an_inconclusive_verdict_with_a_reason()
     {
         HistoryCheck<RegisterCall, RegisterResult> check = LinearizabilityChecker.Check(

@@ -1,7 +1,8 @@
 namespace ReplicatedState.Testing.Histories;
 
 /// <summary>A register with read, write, compare-and-set and append. A key-value store has one for each key.</summary>
-public sealed class RegisterModel : ISequentialModel<RegisterValue, RegisterCall, RegisterResult>
+public sealed class RegisterModel
+    : ISequentialModel<RegisterValue, RegisterCall, RegisterResult>, IHiddenStates<RegisterValue, RegisterCall, RegisterResult>
 {
     private readonly bool _absentIsEmpty;
 
@@ -53,6 +54,23 @@ public sealed class RegisterModel : ISequentialModel<RegisterValue, RegisterCall
         RegisterCallKind.CompareAndSet => output.Swapped ? "swapped" : "not swapped",
         _ => "",
     };
+
+    /// <summary>
+    /// Each order of appends gives another text. If no text that was read or compared begins with it, nothing matches until the next write.
+    /// </summary>
+    Predicate<RegisterValue>? IHiddenStates<RegisterValue, RegisterCall, RegisterResult>.HiddenIn(
+        KeyHistory<RegisterCall, RegisterResult> history)
+    {
+        IEnumerable<Operation<RegisterCall, RegisterResult>> all = history.Known.Concat(history.Unknown);
+        if (!all.Any(static o => o.Input.Kind == RegisterCallKind.Append))
+            return null;
+        HashSet<ulong> seen = RegisterValue.HashPrefixes(all
+            .Where(static o => o.Input.Kind is not (RegisterCallKind.Write or RegisterCallKind.Append))
+            .Select(static o => o.Input.Kind == RegisterCallKind.Read ? o.Output.Value : o.Input.Value));
+
+        // A collision only keeps a state apart that could have been hidden.
+        return state => !state.IsEmpty && !seen.Contains(state.Hash);
+    }
 
     private bool AreSame(RegisterValue left, RegisterValue right) => left == right || (_absentIsEmpty && left.IsEmpty && right.IsEmpty);
 }

@@ -22,6 +22,8 @@ public readonly struct RegisterValue : IEquatable<RegisterValue>
     /// <summary>Whether nothing was written, or the empty text.</summary>
     public bool IsEmpty => _last is null or { Length: 0 };
 
+    internal ulong Hash => _last?.Hash ?? 0;
+
     /// <summary>A value with this text; <see cref="None"/> for null.</summary>
     public static RegisterValue Of(string? text)
     {
@@ -31,7 +33,7 @@ public readonly struct RegisterValue : IEquatable<RegisterValue>
         ulong power = 1;
         foreach (char c in text)
         {
-            hash = (hash * Base) + c + 1;
+            hash = Extend(hash, c);
             power *= Base;
         }
 
@@ -92,6 +94,26 @@ public readonly struct RegisterValue : IEquatable<RegisterValue>
 
     /// <summary>Whether the contents differ.</summary>
     public static bool operator !=(RegisterValue left, RegisterValue right) => !left.Equals(right);
+
+    /// <summary>The <see cref="Hash"/> of every text with which one of the values begins, except the empty one.</summary>
+    internal static HashSet<ulong> HashPrefixes(IEnumerable<RegisterValue> values)
+    {
+        var hashes = new HashSet<ulong>();
+        var visited = new HashSet<Part>();
+        foreach (RegisterValue value in values)
+        {
+            for (Part? part = value._last; part is not null && visited.Add(part); part = part.Before)
+            {
+                ulong hash = part.Before?.Hash ?? 0;
+                foreach (char c in part.Text)
+                    hashes.Add(hash = Extend(hash, c));
+            }
+        }
+
+        return hashes;
+    }
+
+    private static ulong Extend(ulong hash, char next) => (hash * Base) + next + 1;
 
     /// <summary>Compares from the ends, where growing texts differ, up to a part that both have in common.</summary>
     private static bool HaveEqualText(Part left, Part right)
