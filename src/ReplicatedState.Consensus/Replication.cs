@@ -83,7 +83,12 @@ public sealed partial class RaftCore
         ReadOnlyMemory<Entry> entries = default;
         long bytes = 0;
         // An empty Append may leave even when the window is full, so that a member that lost all unacknowledged Appends can report it.
-        if ((peer.State != ProgressState.Replicate || !peer.Inflight.IsFull) && peer.Next <= _log.Last.Index)
+        // A repeated probe asks the same of its entries, because copies of them would fill a slow link.
+        if (peer.ProbedThrough > 0)
+        {
+            (previous, previousTerm) = (peer.ProbedThrough, _log.TermAt(peer.ProbedThrough));
+        }
+        else if ((peer.State != ProgressState.Replicate || !peer.Inflight.IsFull) && peer.Next <= _log.Last.Index)
         {
             if (!_log.Prefetch(peer.Next))
                 return false;

@@ -202,12 +202,18 @@ public sealed class ReplicationTests
     }
 
     [Fact]
-    public void An_unanswered_probe_is_repeated_once_a_heartbeat_interval_however_many_reads_there_are()
+    public void An_unanswered_probe_is_repeated_without_entries_once_a_heartbeat_interval_however_many_reads_there_are()
     {
         var cluster = new TestCluster(3);
         TestNode leader = cluster.Elect(1);
-        int probes = 0;
-        cluster.Drop = m => m.To.Value == 2 && !m.Entries.IsEmpty && ++probes > 0; // a slow lane of entries
+        List<int> probes = [];
+        cluster.Drop = m =>
+        {
+            bool isProbe = m.To.Value == 2 && m.Kind == MessageKind.Append; // a slow lane of entries
+            if (isProbe)
+                probes.Add(m.Entries.Length);
+            return isProbe;
+        };
         leader.Core.ReportUnreachable(new RaftId(2));
         leader.Propose("x");
         cluster.Settle();
@@ -216,11 +222,41 @@ public sealed class ReplicationTests
         {
             leader.RequestRead(new ReadContext(leader.Id, 7, read));
             cluster.Settle();
+            if (read == 10)
+                cluster.Tick(leader.Config.HeartbeatTicks);
         }
 
-        Assert.Equal((20, 1), (leader.Reads.Count, probes));
+        Assert.Equal(20, leader.Reads.Count);
+        Assert.Equal([1, 0], probes);
+        cluster.Drop = _ => false;
         cluster.Tick(leader.Config.HeartbeatTicks);
-        Assert.Equal(2, probes);
+        Assert.Equal(leader.Core.Status.Last.Index, leader.Core.ProgressOf(new RaftId(2))!.Value.Match);
+    }
+
+    [Fact]
+    public void A_lost_probe_is_sent_again_once_however_many_of_its_repeats_are_rejected()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        List<Message> rejections = [];
+        int copies = 0;
+        cluster.Drop = m =>
+        {
+            if (m.Reject)
+                rejections.Add(m);
+            return m.Reject || (m.To.Value == 2 && !m.Entries.IsEmpty && ++copies > 0);
+        };
+        leader.Core.ReportUnreachable(new RaftId(2));
+        leader.Propose("x");
+        cluster.Settle();
+        cluster.Tick(5 * leader.Config.HeartbeatTicks);
+        Assert.Equal((5, 1), (rejections.Count, copies));
+
+        rejections.ForEach(rejection => leader.Step(rejection));
+        cluster.Settle();
+
+        Assert.Equal(2, copies);
+        Assert.Equal(ProgressState.Probe, leader.Core.ProgressOf(new RaftId(2))!.Value.State);
     }
 
     [Fact]

@@ -8,6 +8,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 {
     private bool _wasActiveBefore;
     private bool _hasJustProbed;
+    private (ulong Through, bool WasRepeated) _probe;
 
     public RaftId Id { get; } = id;
 
@@ -28,6 +29,9 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 
     /// <summary>Whether the leader waits for an answer before it sends more: a probe is unanswered, or the window is full.</summary>
     public bool FlowPaused { get; private set; }
+
+    /// <summary>The last entry of the unanswered probe; 0 if there is none.</summary>
+    public ulong ProbedThrough => _probe.Through;
 
     /// <summary>Whether the member was heard from since the last quorum check.</summary>
     public bool RecentlyActive { get; set; }
@@ -91,6 +95,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         PendingSnapshot = 0;
         SentCommit = 0;
         FlowPaused = _hasJustProbed = false;
+        _probe = default;
         RecentlyActive = _wasActiveBefore = false;
         ConfirmedRound = 0;
         ReportedClock = default;
@@ -167,9 +172,12 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         }
         else
         {
-            if (Next - 1 != refused)
+            // Several repeats may be rejected at once. Only the first rejection makes the leader send the entries again.
+            bool isProbeLost = _probe.WasRepeated && refused == ProbedThrough;
+            if (Next - 1 != refused && !isProbeLost)
                 return false;
-            Next = Math.Max(Math.Min(refused, hint + 1), Match + 1);
+            Next = Math.Max(Math.Min(isProbeLost ? Next : refused, hint + 1), Match + 1);
+            _probe = default;
             FlowPaused = false;
         }
 
@@ -190,9 +198,10 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 
             FlowPaused = Inflight.IsFull;
         }
-        else if (entries > 0)
+        else if (entries > 0 || ProbedThrough > 0)
         {
             FlowPaused = _hasJustProbed = true;
+            _probe = entries > 0 ? (Next - 1 + (ulong)entries, false) : (ProbedThrough, true);
         }
 
         SentCommit = commit;
@@ -203,7 +212,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 
     /// <summary>
     /// Ends a pause. Any answer shows that messages arrive, so one more may be sent. A probe is repeated at most once a heartbeat interval,
-    /// or each round of reads would put a copy of its entries on a slow link.
+    /// not for each round of reads.
     /// </summary>
     public void Resume() => FlowPaused &= _hasJustProbed;
 
@@ -221,6 +230,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     private void Enter(ProgressState state)
     {
         FlowPaused = _hasJustProbed = false;
+        _probe = default;
         PendingSnapshot = 0;
         State = state;
         Inflight.Clear();

@@ -88,6 +88,7 @@ internal sealed class ShardOutbox(FrameAssembler frames, int tickMs)
             // If it overtook entries that are under way, the follower would reject it, and the leader would send them again.
             MessageKind.Append when member.State == ProgressState.Replicate =>
                 member.Match < message.Log.Index ? Lane.Bulk : Lane.Control,
+            MessageKind.Append when message.Log.Index >= member.Next => Lane.Bulk, // a repeated probe
 
             // The members that have answered the last round are a quorum.
             MessageKind.Heartbeat when core.IsConfirmingReads && member.ConfirmedRound + 1 < message.ReadRound => Lane.Control,

@@ -1,0 +1,39 @@
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Testing;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>One entry takes many heartbeat intervals to reach a follower.</summary>
+public sealed class SlowEntryLaneTests
+{
+    private const int CommandBytes = 10_000;
+
+    [Theory]
+    [InlineData("breaks")]
+    [InlineData("loses")]
+    [InlineData("restarts")]
+    public void After_an_interruption_the_leader_sends_the_entry_once_more(string interruption)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = cluster.Nodes.First(node => !node.Leads());
+        FrameFate fate = interruption == "breaks" ? FrameFate.Breaks : FrameFate.Lost;
+        int copies = -1; // the first one doesn't arrive
+        cluster.Network.TransmissionUs = static (_, bytes) => bytes > CommandBytes ? 2_000_000 : 0;
+        cluster.Network.Judge = (_, to, _, frame) =>
+            to == follower.Address && frame.Length > CommandBytes && copies++ < 0 ? fate : FrameFate.Arrives;
+
+        cluster.Leader.Command(Tally.Add(new string('a', CommandBytes), 1));
+        cluster.RunUntil(() => copies == 0);
+        if (interruption == "restarts")
+        {
+            follower.Kill();
+            follower.Start();
+        }
+
+        cluster.RunFor(10_000);
+
+        Assert.Equal(1, copies);
+        cluster.AssertReplicasBecomeEqual();
+    }
+}
