@@ -23,7 +23,6 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
     private readonly CancellationTokenSource _stop = new();
-    private readonly CancellationToken _stopped;
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
     private readonly Action _onSilence;
@@ -48,7 +47,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         _onSilence = onSilence;
         _onMembers = onMembers;
         _resultSizeMax = resultSizeMax;
-        _stopped = _stop.Token;
+        Stopped = _stop.Token;
         _sweep = time.CreateTimer(static state => ((CallStream)state!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -60,6 +59,12 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <summary>Why the stream has ended; null before.</summary>
     public string? EndReason => _endReason;
+
+    /// <summary>Whether the stream has ended for lack of credentials or of room. Set before it ends.</summary>
+    public bool IsRefused { get; set; }
+
+    /// <summary>Cancelled when the stream is disposed.</summary>
+    public CancellationToken Stopped { get; }
 
     /// <summary>Whether a new connection to the same address may reach another node.</summary>
     public bool IsThroughGateway => _isThroughGateway;
@@ -122,7 +127,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     public async Task OpenAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
     {
         Metadata sent = ClientProtocol.Accept(_resultSizeMax);
-        using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stopped);
+        using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Stopped);
         await security.AddCredentialsAsync(sent, opening.Token).ConfigureAwait(false);
         Attach(await dialler.OpenAsync(ClientProtocol.Call, sent, greeting: null, opening.Token).ConfigureAwait(false));
     }
@@ -192,6 +197,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             // These allocate, so they come first: without memory the stream stays open, and its calls still time out.
             var refused = new EndpointReply { Status = refusal, Message = reason };
             (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
+            IsRefused |= refusal != ReplyStatus.Ok;
             _endReason = reason;
             foreach ((ulong id, PendingReply pending) in _pending)
                 pending.Settle(refusal != ReplyStatus.Ok ? refused : id > _outgoing.TakenThrough ? notSent : lost);

@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using Polly;
 using Polly.CircuitBreaker;
 using Polly.Timeout;
 using ReplicatedState.Client.Connections;
@@ -24,9 +23,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
     private readonly ClientSecurityOptions _security;
-    private readonly ResiliencePipeline _opening;
-    private readonly CircuitBreakerManualControl _breakerControl = new();
-    private readonly CircuitBreakerStateProvider _breakerState = new();
+    private readonly OpeningPolicy _opening;
     private Action? _onSilence;
     private Action<string>? _onMembers;
     private Action? _onMove;
@@ -59,7 +56,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _logger = new TolerantLogger(logger);
         _connections = options.Connections;
         _dialler = new NodeDialler(address, _connections, _logger);
-        _opening = CreateOpening(options);
+        _opening = new OpeningPolicy(options);
     }
 
     /// <inheritdoc/>
@@ -102,12 +99,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <inheritdoc/>
-    public void Encourage()
-    {
-        // CloseAsync completes synchronously. Check the state first, because closing a closed circuit would reset its failure count.
-        if (_breakerState.CircuitState != CircuitState.Closed)
-            _breakerControl.CloseAsync().GetAwaiter().GetResult();
-    }
+    public void Encourage() => _opening.Encourage();
 
     /// <inheritdoc/>
     void IRemoteEndpoint.EndCalls(string reason)
@@ -150,13 +142,14 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             {
                 if (_stream is not null)
                     LeaveConnectionOf(_stream);
+                TimeSpan pause = _opening.NextPause(wasRefused: _stream is { IsRefused: true });
                 _dialledAt = _time.GetTimestamp();
                 _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), OnMembers)
                 {
                     Address = Address,
                     Moves = _cluster.Moves,
                 };
-                _serving = Task.WhenAll(_serving, ServeAsync(_stream));
+                _serving = Task.WhenAll(_serving, ServeAsync(_stream, _dialler, pause));
             }
 
             return _stream;
@@ -208,13 +201,14 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             : _time.GetTimestamp() + (long)(age.TotalSeconds * _time.TimestampFrequency);
     }
 
-    private async Task ServeAsync(CallStream stream)
+    private async Task ServeAsync(CallStream stream, NodeDialler dialler, TimeSpan pause)
     {
         try
         {
-            await _opening.ExecuteAsync(
-                static (state, cancellation) => state.endpoint.OpenAsync(state.stream, state._dialler, cancellation),
-                (endpoint: this, stream, _dialler),
+            await Task.Delay(pause, _time, stream.Stopped).ConfigureAwait(false);
+            await _opening.Pipeline.ExecuteAsync(
+                static (state, cancellation) => state.endpoint.OpenAsync(state.stream, state.dialler, cancellation),
+                (endpoint: this, stream, dialler),
                 CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e)
@@ -224,6 +218,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             bool isMissed = e is RpcException or BrokenCircuitException or TimeoutRejectedException or OperationCanceledException;
             if (isMissed && stream.Moves == _cluster.Moves)
                 _cluster.OnMissed(Address);
+            stream.IsRefused = !isMissed || ConnectionFailure.IsRefusal(e);
             stream.End(reason);
             LogNotOpened(_logger, Address, reason);
             return;
@@ -254,29 +249,6 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     private void OnMoving() => _onMove?.Invoke();
-
-    private ResiliencePipeline CreateOpening(ReplicatedStateClientOptions options)
-    {
-        var builder = new ResiliencePipelineBuilder { TimeProvider = _time };
-        ResilienceOptions resilience = options.Resilience;
-        if (resilience.EnableCircuitBreaker)
-        {
-            builder.AddCircuitBreaker(new CircuitBreakerStrategyOptions
-            {
-                ShouldHandle = new PredicateBuilder().Handle<RpcException>().Handle<TimeoutRejectedException>(),
-                FailureRatio = 1.0,
-                MinimumThroughput = resilience.CircuitBreakerThreshold,
-                SamplingDuration = resilience.CircuitBreakerTimeout,
-                BreakDuration = resilience.CircuitBreakerTimeout,
-                ManualControl = _breakerControl,
-                StateProvider = _breakerState,
-            });
-        }
-
-        // The minimum timeout that Polly accepts is 10 ms.
-        TimeSpan least = TimeSpan.FromMilliseconds(10);
-        return builder.AddTimeout(options.ConnectTimeout > least ? options.ConnectTimeout : least).Build();
-    }
 
     [LoggerMessage(80, LogLevel.Debug, "The stream to {Address} is open ({Transport}).")]
     private static partial void LogOpened(ILogger logger, string address, string transport);

@@ -6,8 +6,11 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
+using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
@@ -60,6 +63,33 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
         Assert.Equal("billing: hello", await cluster.WriteAsync(0, static client => client.ApiKey = $"{OperatorKey}\n"));
         Assert.Equal("billing: hello", await cluster.WriteAsync(0, static client =>
             (client.ApiKey, client.TokenProvider) = (ViewerKey, static _ => new($"{OperatorKey}\r\n"))));
+    }
+
+    [Theory]
+    [InlineData("a wrong key")]
+    [InlineData(null)]
+    public async Task A_client_that_keeps_being_refused_pauses_and_then_connects_with_its_newest_token(string? token)
+    {
+        await using SecureCluster cluster = await StartAsync(1, Protect);
+        await cluster.WriteAsync(0, static client => client.ApiKey = OperatorKey);
+        var time = new FakeTimeProvider();
+        await using var client = new ReplicatedStateClient(new ReplicatedStateClientOptions
+        {
+            Endpoints = { cluster.PeerAddress(0) },
+            TimeProvider = time,
+            Resilience = { EnableRetry = false },
+            Security = { TokenProvider = _ => new(token ?? throw new HttpRequestException("No identity service.")) },
+        });
+        var ledger = new LedgerClient(client.Machine("ledger"));
+        for (int refusals = 0; refusals < OpeningPolicy.RefusalsBeforePause; refusals++)
+            await Assert.ThrowsAnyAsync<ConsensusException>(() => ledger.WriteAsync("refused").AsTask());
+
+        Task<string> waiting = ledger.WriteAsync("hello").AsTask();
+        await cluster.WriteAsync(0, static client => client.ApiKey = OperatorKey); // long enough for a refusal
+        token = OperatorKey;
+        time.Advance(OpeningPolicy.IntervalWhileRefused);
+
+        Assert.Equal("billing: hello", await waiting.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
     [Fact]

@@ -1,0 +1,70 @@
+using Grpc.Core;
+using Polly;
+using Polly.CircuitBreaker;
+using Polly.Timeout;
+
+namespace ReplicatedState.Client.Connections;
+
+/// <summary>Decides when a client may open a stream to one node, and how long that may take.</summary>
+internal sealed class OpeningPolicy
+{
+    /// <summary>The number of refusals in a row after which openings are spaced out.</summary>
+    public const int RefusalsBeforePause = 4;
+
+    /// <summary>Each opening costs the node a handshake, and the identity service a token.</summary>
+    public static readonly TimeSpan IntervalWhileRefused = TimeSpan.FromMilliseconds(250);
+
+    private readonly CircuitBreakerManualControl _breakerControl = new();
+    private readonly CircuitBreakerStateProvider _breakerState = new();
+    private readonly TimeProvider _time;
+    private long _refusals;
+    private long _plannedAt;
+    private TimeSpan _pause;
+
+    public OpeningPolicy(ReplicatedStateClientOptions options)
+    {
+        _time = options.TimeProvider;
+        var builder = new ResiliencePipelineBuilder { TimeProvider = _time };
+        ResilienceOptions resilience = options.Resilience;
+        if (resilience.EnableCircuitBreaker)
+        {
+            builder.AddCircuitBreaker(new CircuitBreakerStrategyOptions
+            {
+                ShouldHandle = new PredicateBuilder().Handle<RpcException>().Handle<TimeoutRejectedException>(),
+                FailureRatio = 1.0,
+                MinimumThroughput = resilience.CircuitBreakerThreshold,
+                SamplingDuration = resilience.CircuitBreakerTimeout,
+                BreakDuration = resilience.CircuitBreakerTimeout,
+                ManualControl = _breakerControl,
+                StateProvider = _breakerState,
+            });
+        }
+
+        // The minimum timeout that Polly accepts is 10 ms.
+        TimeSpan least = TimeSpan.FromMilliseconds(10);
+        Pipeline = builder.AddTimeout(options.ConnectTimeout > least ? options.ConnectTimeout : least).Build();
+    }
+
+    /// <summary>Runs an opening behind the circuit breaker, with its time limit.</summary>
+    public ResiliencePipeline Pipeline { get; }
+
+    /// <summary>Closes the circuit. Any thread.</summary>
+    public void Encourage()
+    {
+        // CloseAsync completes synchronously. Check the state first, because closing a closed circuit would reset its failure count.
+        if (_breakerState.CircuitState != CircuitState.Closed)
+            _breakerControl.CloseAsync().GetAwaiter().GetResult();
+    }
+
+    /// <summary>Returns the pause before the next opening. One caller at a time.</summary>
+    /// <remarks>Calls wait for that opening instead of getting the last refusal, so that new credentials count at once.</remarks>
+    public TimeSpan NextPause(bool wasRefused)
+    {
+        _refusals = wasRefused ? _refusals + 1 : 0;
+        if (_breakerState.CircuitState == CircuitState.Open)
+            return TimeSpan.Zero; // the calls fail at once, and go on to another node
+        TimeSpan rest = _refusals < RefusalsBeforePause ? TimeSpan.Zero : _pause + IntervalWhileRefused - _time.GetElapsedTime(_plannedAt);
+        (_plannedAt, _pause) = (_time.GetTimestamp(), rest > TimeSpan.Zero ? rest : TimeSpan.Zero);
+        return _pause;
+    }
+}
