@@ -32,7 +32,8 @@ public sealed class ReplicatedStateClientOptions
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long the client waits for a node's reply before it retries the call (<c>transport.timeout</c>). The default is 10 s.
+    /// How long the client waits for a node's reply before it retries the call (<c>transport.timeout</c>). The default is 10 s. For
+    /// commands and queries, it begins again when that connection delivers the result of an earlier call.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

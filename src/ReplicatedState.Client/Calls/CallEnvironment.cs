@@ -6,6 +6,10 @@ namespace ReplicatedState.Client.Calls;
 /// <param name="Retries">Retries calls after their first attempt.</param>
 internal sealed record CallEnvironment(ReplicatedStateClientOptions Options, EndpointDirectory Directory, RetryLoop Retries)
 {
+    /// <summary>The timeout of an attempt of a call that has this much time left. It is positive, because zero means no limit.</summary>
+    public TimeSpan AttemptTimeout(TimeSpan remaining) =>
+        new(Math.Max(Math.Min(Options.AttemptTimeout.Ticks, remaining.Ticks), TimeSpan.TicksPerMillisecond));
+
     /// <summary>Throws for a call that is certain to fail, before it is sent.</summary>
     public void Admit(RequestBuffer request, CancellationToken cancellationToken)
     {

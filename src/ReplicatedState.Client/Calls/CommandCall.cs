@@ -81,6 +81,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     {
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
+        TimeSpan remaining = Remaining;
         return endpoint.SendAsync(
             new ClientRequest
             {
@@ -93,7 +94,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
                 Caller = _caller,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
-                Timeout = AttemptTimeout,
+                Timeout = Environment.AttemptTimeout(remaining),
+                TimeoutInQueue = remaining,
             },
             cancellationToken);
     }

@@ -60,7 +60,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
         // The first attempt follows at once, and needn't read the clock.
-        TimeSpan timeout = WasSent ? AttemptTimeout : Min(Environment.Options.AttemptTimeout, Lifetime);
+        TimeSpan remaining = WasSent ? Remaining : Lifetime;
         WasSent = true;
         ValueTask<EndpointReply> reply = endpoint.SendAsync(
             new ClientRequest
@@ -72,7 +72,8 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
                 Withdrawal = InPages ? cancellationToken : default,
                 TraceParent = TraceParent,
                 Payload = _request!.Written,
-                Timeout = timeout,
+                Timeout = Environment.AttemptTimeout(remaining),
+                TimeoutInQueue = remaining,
             },
             InPages && !cancellationToken.IsCancellationRequested ? CancellationToken.None : cancellationToken);
         return InPages ? RemoteResult.AwaitFirstPageAsync(Environment, endpoint, reply.AsTask(), cancellationToken) : reply;

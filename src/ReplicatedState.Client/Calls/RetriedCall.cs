@@ -35,8 +35,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>The remaining part of <see cref="Lifetime"/>.</summary>
     public TimeSpan Remaining => Lifetime - Environment.Options.TimeProvider.GetElapsedTime(StartedAt);
 
-    /// <summary>The timeout of the next attempt. It is positive, because zero means no limit.</summary>
-    protected TimeSpan AttemptTimeout => Max(Min(Environment.Options.AttemptTimeout, Remaining), TimeSpan.FromMilliseconds(1));
+    /// <summary>The timeout of the next attempt.</summary>
+    protected TimeSpan AttemptTimeout => Environment.AttemptTimeout(Remaining);
 
     /// <summary>True if an earlier attempt may have been executed, or may still be executed.</summary>
     protected bool MayHaveExecuted { get; set; }

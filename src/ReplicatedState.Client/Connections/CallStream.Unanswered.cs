@@ -29,8 +29,18 @@ internal sealed partial class CallStream
     private int _watches;
     private int _abandoned;
 
+    /// <summary>The lowest id that has got a result since the last sweep.</summary>
+    private ulong _firstServed = ulong.MaxValue;
+
     /// <summary>Whether a call waits that the node should answer at once. A watch waits for an event, so silence is normal.</summary>
     private bool AwaitsReply => _pending.Count > _watches;
+
+    private void SetDeadline(PendingReply pending, in ClientRequest request)
+    {
+        (long now, long timeout) = (_time.GetTimestamp(), TicksOf(request.Timeout));
+        pending.Deadline = request.Timeout > TimeSpan.Zero ? now + timeout : long.MaxValue;
+        pending.Renewal = (timeout, now + TicksOf(request.TimeoutInQueue));
+    }
 
     private void Add(PendingReply pending)
     {
@@ -112,7 +122,9 @@ internal sealed partial class CallStream
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
     private void RestartSilence() => _silentAt = After(SilenceThreshold);
 
-    private long After(TimeSpan time) => _time.GetTimestamp() + (long)(time.TotalSeconds * _time.TimestampFrequency);
+    private long After(TimeSpan time) => _time.GetTimestamp() + TicksOf(time);
+
+    private long TicksOf(TimeSpan time) => (long)Math.Min(time.TotalSeconds * _time.TimestampFrequency, long.MaxValue / 2);
 
     private void Sweep()
     {
@@ -123,6 +135,9 @@ internal sealed partial class CallStream
             long firstDeadline = long.MaxValue;
             foreach ((ulong id, PendingReply pending) in _pending)
             {
+                // The call waits in a queue that moves. Another attempt would only put a copy at its end.
+                if (id > _firstServed)
+                    pending.Deadline = Math.Max(pending.Deadline, Math.Min(now + pending.Renewal.By, pending.Renewal.Until));
                 if (pending.Deadline <= now)
                     _overdue.Add(id);
                 else
@@ -138,6 +153,7 @@ internal sealed partial class CallStream
             }
 
             _overdue.Clear();
+            _firstServed = ulong.MaxValue;
             isSilent = AwaitsReply && now >= _silentAt;
             if (isSilent)
                 _silentAt = After(SilenceRepeat);

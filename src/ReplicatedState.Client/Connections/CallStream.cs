@@ -227,9 +227,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         pending.Id = id;
         pending.Owner = this;
         pending.Kind = request.Kind;
-        pending.Deadline = request.Timeout > TimeSpan.Zero
-            ? After(request.Timeout)
-            : long.MaxValue;
+        SetDeadline(pending, request);
         reply = pending.Task;
         Add(pending);
         if (cancellationToken.CanBeCanceled)
@@ -264,6 +262,8 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             {
                 pending = Remove(fields.Id);
                 RestartSilence();
+                if (reply.Status == ReplyStatus.Ok && pending?.Kind != ClientCallKind.Watch)
+                    _firstServed = Math.Min(_firstServed, fields.Id);
             }
 
             if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)

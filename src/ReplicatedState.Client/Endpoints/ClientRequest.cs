@@ -54,6 +54,9 @@ public readonly struct ClientRequest
     /// </summary>
     public TimeSpan Timeout { get; init; }
 
+    /// <summary>How long the attempt may last while results of earlier calls keep arriving; zero for only <see cref="Timeout"/>.</summary>
+    internal TimeSpan TimeoutInQueue { get; init; }
+
     /// <summary>Paged queries: when this is cancelled, the node needn't run the query. The attempt still ends with its reply.</summary>
     internal CancellationToken Withdrawal { get; init; }
 

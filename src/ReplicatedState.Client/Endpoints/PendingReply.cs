@@ -36,6 +36,9 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     /// <summary>For the endpoint: the kind of the call.</summary>
     internal ClientCallKind Kind { get; set; }
 
+    /// <summary>For the endpoint: by how much <see cref="Deadline"/> is renewed, and up to when.</summary>
+    internal (long By, long Until) Renewal { get; set; }
+
     /// <summary>Takes an unsettled object from the pool. It returns to the pool by itself after it was settled and awaited.</summary>
     public static PendingReply Rent() => ObjectPool<PendingReply>.Take() ?? new PendingReply();
 
