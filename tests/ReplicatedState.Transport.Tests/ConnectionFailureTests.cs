@@ -5,6 +5,16 @@ namespace ReplicatedState.Transport.Tests;
 
 public sealed class ConnectionFailureTests
 {
+    [Fact]
+    public void A_connection_that_closes_during_the_handshake_is_not_reported_as_a_disposed_object()
+    {
+        var request = new HttpRequestException("", new IOException("", new ObjectDisposedException("SslStream")));
+
+        string told = ConnectionFailure.Reason(new RpcException(new Status(StatusCode.Unavailable, request.ToString(), request)));
+
+        Assert.Equal("the connection was closed", told);
+    }
+
     [Theory]
     [InlineData(0, "the node closed the connection")]
     [InlineData(1, "the server at that address doesn't speak HTTP/2")]

@@ -71,7 +71,7 @@ internal static class ConnectionFailure
         }
 
         // A failed write closes the connection under its read, and the other way round.
-        if (failure is ObjectDisposedException)
+        if (Causes(failure).Any(static cause => cause is ObjectDisposedException))
             return "the connection was closed";
 
         // This side cancels a stream if the node is silent for too long.

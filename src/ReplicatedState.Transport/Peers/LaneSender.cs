@@ -12,6 +12,7 @@ namespace ReplicatedState.Transport.Peers;
 /// </summary>
 internal sealed partial class LaneSender : IDisposable
 {
+    private const int LoggedFailuresMax = 8;
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
     private readonly LaneWriter _writer;
@@ -23,9 +24,11 @@ internal sealed partial class LaneSender : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Redial _redial;
+    private readonly LoneBreaks _breaks;
+    private readonly HashSet<string> _loggedFailures = new(StringComparer.Ordinal);
     private int? _frameSizeMax;
     private bool _isRefused;
-    private string? _lastFailure;
+    private long _openings;
 
     public LaneSender(Lane lane, string address, NodeDialler node, IPeerDialler dialler, TransportSettings options, ILogger logger)
     {
@@ -39,13 +42,15 @@ internal sealed partial class LaneSender : IDisposable
         _queue = new LaneQueue(options);
         _writer = new LaneWriter(lane, _queue, options);
         _redial = new Redial(node, options, OpenAsync, OnDialFailed);
+        _breaks = new LoneBreaks(options.ReconnectDelay, options.ReconnectDelayMax);
     }
 
     /// <summary>Keeps the lane open until disposed.</summary>
-    public void Start()
+    /// <param name="control">The control lane to the same peer, which may be this one.</param>
+    public void Start(LaneSender control)
     {
         using (DetachedFlow.Enter())
-            _ = RunAsync();
+            _ = RunAsync(control);
     }
 
     /// <summary>Queues a frame. Returns false if it was dropped.</summary>
@@ -61,13 +66,13 @@ internal sealed partial class LaneSender : IDisposable
         _queue.Close();
     }
 
-    private async Task RunAsync()
+    private async Task RunAsync(LaneSender control)
     {
         while (!_stop.IsCancellationRequested)
         {
             try
             {
-                await RunOnceAsync().ConfigureAwait(false);
+                await RunOnceAsync(control).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -86,11 +91,13 @@ internal sealed partial class LaneSender : IDisposable
     }
 
     /// <summary>Opens the lane, and serves it until it is down.</summary>
-    private async Task RunOnceAsync()
+    private async Task RunOnceAsync(LaneSender control)
     {
         IDialledStream stream = await _redial.DialAsync(_stop.Token).ConfigureAwait(false);
+        long openedAt = _time.GetTimestamp();
+        Interlocked.Increment(ref _openings);
         LogUp(_logger, Level, _lane, _address, stream.Transport);
-        _lastFailure = null;
+        _loggedFailures.Clear();
         (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
         while (end.Next is { } next)
         {
@@ -104,7 +111,10 @@ internal sealed partial class LaneSender : IDisposable
         LogDown(_logger, Level, _lane, _address, end.Reason);
 
         // Without this delay, a peer that accepts a stream and closes it at once would be dialled in a tight loop.
-        await Task.Delay(_options.ReconnectDelay, _time, _stop.Token).ConfigureAwait(false);
+        TimeSpan pause = _breaks.Add(_time.GetElapsedTime(openedAt), Volatile.Read(ref control._openings));
+        if (_breaks.Count == LoneBreaks.Reported)
+            LogBreaking(_logger, _lane, _address, end.Reason);
+        await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);
     }
 
     private async ValueTask<IDialledStream> OpenAsync(CancellationToken cancellation)
@@ -191,10 +201,12 @@ internal sealed partial class LaneSender : IDisposable
         string reason = ConnectionFailure.Reason(failure);
         if (!_isRefused)
             _dialler.OnNotOpened(_lane, reason);
-        if (reason == _lastFailure)
-            return;
-        _lastFailure = reason;
-        LogNotUp(_logger, Level, _lane, _address, reason);
+
+        // One cause can alternate between several reasons, depending on whether a read or a write notices it.
+        if (_loggedFailures.Count > LoggedFailuresMax)
+            _loggedFailures.Clear();
+        if (_loggedFailures.Add(reason))
+            LogNotUp(_logger, Level, _lane, _address, reason);
     }
 
     /// <summary>The lanes to a peer come and go together, so one of them tells the operator.</summary>
@@ -217,4 +229,11 @@ internal sealed partial class LaneSender : IDisposable
         LogLevel.Error,
         "The {Lane} lane to {Address} was closed by an unexpected error, and is opened again. Report the error.")]
     private static partial void LogBroken(ILogger logger, Exception error, Lane lane, string address);
+
+    [LoggerMessage(
+        69,
+        LogLevel.Warning,
+        "The {Lane} lane to {Address} keeps breaking while heartbeats pass, so that node may fall behind. "
+            + "Check its log, the limits of proxies, and whether large packets reach it (MTU). Reason: {Reason}")]
+    private static partial void LogBreaking(ILogger logger, Lane lane, string address, string reason);
 }

@@ -20,7 +20,7 @@ internal sealed class PeerLink : IIndependentLanes
         _nodes = [control, options.EnableMultiplexing ? control : Node(), Node()];
         _lanes = [.. _nodes.Select((node, lane) => new LaneSender((Lane)lane, address, node, dialler, options, logger))];
         foreach (LaneSender lane in dialler.IsProbe ? [_lanes[(int)Lane.Control]] : _lanes)
-            lane.Start();
+            lane.Start(_lanes[(int)Lane.Control]);
 
         NodeDialler Node() => new(address, options.Connections, logger);
     }
