@@ -161,6 +161,7 @@ internal sealed class SnapshotWorker : IActor
                     _reception.OnMessage(mail.Node, mail.Message);
                 else
                     _sender.OnMessage(mail.Node, mail.Message);
+                mail.Message.ContentOwner?.Dispose();
                 break;
         }
     }

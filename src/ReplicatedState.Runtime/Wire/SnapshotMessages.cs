@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Immutable;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Storage;
@@ -60,6 +61,9 @@ internal readonly struct SnapshotMessage : IFrameBody
     /// <summary>Chunk: the bytes.</summary>
     public ReadOnlyMemory<byte> Content { get; init; }
 
+    /// <summary>A chunk that was read: the pooled memory of <see cref="Content"/>, which its last user disposes.</summary>
+    public IDisposable? ContentOwner { get; private init; }
+
     /// <summary>Refused: the reason.</summary>
     public string Reason { get; init; }
 
@@ -104,7 +108,8 @@ internal readonly struct SnapshotMessage : IFrameBody
         if (bytes > long.MaxValue)
             throw new WireFormatException("A snapshot on the wire is larger than any file.");
         ImmutableArray<byte> sha256 = default;
-        ReadOnlyMemory<byte> content = default;
+        Memory<byte> content = default;
+        IMemoryOwner<byte>? owner = null;
         string reason = "";
         ulong term = 0;
         int chunkBytes = 0;
@@ -120,7 +125,11 @@ internal readonly struct SnapshotMessage : IFrameBody
                 header = ReadHeader(ref reader);
                 break;
             case SnapshotMessageKind.Chunk:
-                content = reader.Bytes(int.MaxValue, "The length of a chunk");
+                // New arrays of this size would cause one full collection after another.
+                int length = reader.Length(int.MaxValue, "The length of a chunk");
+                owner = MemoryPool<byte>.Shared.Rent(length);
+                content = owner.Memory[..length];
+                reader.CopyTo(content.Span);
                 break;
             case SnapshotMessageKind.Refused:
                 reason = reader.Text("The reason");
@@ -141,6 +150,7 @@ internal readonly struct SnapshotMessage : IFrameBody
             Sha256 = sha256,
             Header = header,
             Content = content,
+            ContentOwner = owner,
             Reason = reason,
         };
     }
