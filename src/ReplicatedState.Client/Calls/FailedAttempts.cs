@@ -24,10 +24,15 @@ internal sealed class FailedAttempts
 
     public void NoteAnswered(in EndpointReply reply, IClientEndpoint endpoint)
     {
-        if (reply.Status == ReplyStatus.OutcomeUnknown)
-            NoteFailure(endpoint.Address, reply.Message);
-        else
+        if (reply.Status != ReplyStatus.OutcomeUnknown)
+        {
             LastRefusal = Refusal.ToException(reply);
+            return;
+        }
+
+        // A leader has taken the call since the last refusal, so that one no longer says why the call fails.
+        LastRefusal = null;
+        NoteFailure(endpoint.Address, reply.Message);
     }
 
     /// <summary>The error of a call that has used up its lifetime or its retries.</summary>

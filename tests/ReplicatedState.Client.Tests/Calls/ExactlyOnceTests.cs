@@ -26,6 +26,20 @@ public sealed class ExactlyOnceTests
     }
 
     [Fact]
+    public async Task The_error_of_a_command_that_a_leader_took_does_not_blame_an_earlier_refusal()
+    {
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ =>
+            ++attempts == 1 ? Reply.NotLeader("b:1") : Reply.Of(ReplyStatus.OutcomeUnknown) with { Message = "Still replicating." });
+        await using var client = new TestClient(cluster, options => options.Resilience.MaxRetries = 2);
+
+        Task<string> call = client.CommandAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        Assert.Contains("Still replicating.", (await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => call)).Message);
+    }
+
+    [Fact]
     public async Task An_unknown_outcome_is_retried_with_the_same_sequence()
     {
         int attempts = 0;
