@@ -35,6 +35,7 @@ internal sealed class RetryLoop : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
         ResilienceContext context = ResilienceContextPool.Shared.Get(either.Token);
         context.Properties.Set(CallKey, call);
+        var run = new Run(call) { Last = first };
         try
         {
             Outcome<AttemptOutcome> outcome = await _pipeline.ExecuteOutcomeAsync(
@@ -53,14 +54,20 @@ internal sealed class RetryLoop : IDisposable
                         state.Last = await state.Call.AttemptAsync(context.CancellationToken).ConfigureAwait(false);
                         return Outcome.FromResult(state.Last);
                     }
+                    catch (OperationCanceledException e)
+                    {
+                        // Polly would format a stack trace for it, which takes most of the time of a call that fails in an outage.
+                        state.Cancellation = e;
+                        return Outcome.FromResult(default(AttemptOutcome));
+                    }
                     catch (Exception e)
                     {
                         return Outcome.FromException<AttemptOutcome>(e);
                     }
                 },
                 context,
-                new Run(call) { Last = first }).ConfigureAwait(false);
-            return outcome.Exception switch
+                run).ConfigureAwait(false);
+            return (run.Cancellation ?? outcome.Exception) switch
             {
                 null => outcome.Result,
                 TimeoutRejectedException => AttemptOutcome.Failed(call.Expire()),
@@ -105,5 +112,7 @@ internal sealed class RetryLoop : IDisposable
         public bool HasBegun { get; set; }
 
         public AttemptOutcome Last { get; set; }
+
+        public OperationCanceledException? Cancellation { get; set; }
     }
 }

@@ -29,6 +29,9 @@ internal sealed partial class CallStream
     private int _watches;
     private int _abandoned;
 
+    /// <summary>Whether a sent call was given up during the silence. Calls with short deadlines then add up to a long one.</summary>
+    private bool _missesReply;
+
     /// <summary>The lowest id that has got a result since the last sweep.</summary>
     private ulong _firstServed = ulong.MaxValue;
 
@@ -44,7 +47,7 @@ internal sealed partial class CallStream
 
     private void Add(PendingReply pending)
     {
-        if (!AwaitsReply)
+        if (!AwaitsReply && !_missesReply)
             RestartSilence();
         _pending.Add(pending.Id, pending);
         if (pending.Kind == ClientCallKind.Watch)
@@ -69,10 +72,10 @@ internal sealed partial class CallStream
         _sweep.Change(SweepInterval + _time.GetElapsedTime(soon, _sweepAt), Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Tells the node that it needn't run a query. No call waits for the reply, which is a refusal on older nodes.</summary>
+    /// <summary>Tells the node to drop a query or a watch. No call waits for the reply, which is a refusal on older nodes.</summary>
     private bool TryWithdraw(PendingReply pending)
     {
-        if (pending.Kind != ClientCallKind.Query || _retired)
+        if (pending.Kind is not (ClientCallKind.Query or ClientCallKind.Watch) || _retired)
             return false;
         Append(new ClientRequest { Kind = (ClientCallKind)ClientProtocol.CancelKind, Cursor = pending.Id });
         return true;
@@ -100,7 +103,7 @@ internal sealed partial class CallStream
             if (!IsWaiting(pending))
                 return;
             Remove(pending.Id);
-            NoteAbandoned(pending.Id);
+            NoteAbandoned(pending);
             isWithdrawn = TryWithdraw(pending);
         }
 
@@ -110,17 +113,20 @@ internal sealed partial class CallStream
     }
 
     /// <summary>Frees unsent calls that nobody waits for. While a node doesn't read, callers with short deadlines pile them up.</summary>
-    private void NoteAbandoned(ulong id)
+    private void NoteAbandoned(PendingReply pending)
     {
+        bool wasSent = pending.Id <= _outgoing.TakenThrough;
+        _missesReply |= wasSent && pending.Kind != ClientCallKind.Watch;
+
         // A search passes all waiting calls, so it is made only after a share of them has ended.
-        if (id <= _outgoing.TakenThrough || ++_abandoned <= _pending.Count / 4)
+        if (wasSent || ++_abandoned <= _pending.Count / 4)
             return;
         _abandoned = 0;
         _outgoing.DropUnwanted(_pending);
     }
 
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
-    private void RestartSilence() => _silentAt = After(SilenceThreshold);
+    private void RestartSilence() => (_silentAt, _missesReply) = (After(SilenceThreshold), false);
 
     private long After(TimeSpan time) => _time.GetTimestamp() + TicksOf(time);
 
@@ -146,10 +152,10 @@ internal sealed partial class CallStream
 
             foreach (ulong id in _overdue)
             {
-                PendingReply? pending = Remove(id);
-                NoteAbandoned(id);
+                PendingReply pending = Remove(id)!;
+                NoteAbandoned(pending);
                 // The call's bytes may still be queued and be sent later, so only Lost is correct.
-                pending!.Settle(EndpointReply.Lost("the node didn't answer in time"));
+                pending.Settle(EndpointReply.Lost("the node didn't answer in time"));
             }
 
             _overdue.Clear();

@@ -27,6 +27,20 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public void A_cancelled_watch_gives_up_its_place_without_waiting_for_an_event()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        EventPosition now = Position(cluster, cluster.Leader.Group()!.Applied + 1);
+        TestCall[] watches = [cluster.Leader.Watch(Tally.TextEvent, now), cluster.Leader.Watch(Tally.TextEvent, now)];
+        cluster.RunFor(200);
+
+        watches[0].IsCancelled = true;
+        cluster.RunFor(200);
+
+        Assert.Equal([true, false], watches.Select(watch => watch.IsComplete));
+    }
+
+    [Fact]
     public void A_large_event_reaches_many_watches_over_several_turns()
     {
         TestCluster cluster = TestCluster.Formed(1);

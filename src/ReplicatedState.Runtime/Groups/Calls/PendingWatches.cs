@@ -82,7 +82,7 @@ internal sealed class PendingWatches(Completions completions)
         _seen = isComplete ? machine.EventsEnd : default;
     }
 
-    /// <summary>Removes the watches that have waited long enough.</summary>
+    /// <summary>Removes the watches that have waited long enough, and ends those that nobody waits for.</summary>
     public void TakeDue(long nowMs, List<NodeRequest> into)
     {
         foreach ((uint eventId, WatchList list) in _lists)
@@ -90,7 +90,9 @@ internal sealed class PendingWatches(Completions completions)
             int kept = 0;
             for (int i = 0; i < list.Watches.Count; i++)
             {
-                if (list.Watches[i].UntilMs <= nowMs)
+                if (list.Watches[i].Call.IsAbandoned)
+                    completions.Refuse(list.Watches[i].Call, ReplyStatus.DeadlineExceeded, "The caller stopped watching.");
+                else if (list.Watches[i].UntilMs <= nowMs)
                     into.Add(list.Advance(list.Watches[i].Call));
                 else
                     list.Watches[kept++] = list.Watches[i];
