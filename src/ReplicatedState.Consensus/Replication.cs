@@ -109,9 +109,9 @@ public sealed partial class RaftCore
             Log = new LogPosition(previous, previousTerm),
             Entries = entries,
             Commit = _commit,
-            SentAtMs = LeasesOn ? Clock.MonotonicMs : 0,
+            SentAtMs = LeasesOn || peer.ProbedThrough > 0 ? Clock.MonotonicMs : 0,
         });
-        peer.Sent(entries.Length, bytes, _commit);
+        peer.Sent(entries.Length, bytes, _commit, Clock.MonotonicMs);
         return true;
     }
 
@@ -147,7 +147,7 @@ public sealed partial class RaftCore
         if (m.Reject)
         {
             ulong probe = m.Hint.Term > 0 ? FindAgreement(Math.Min(m.Hint.Index, _log.Last.Index), m.Hint.Term).Index : m.Hint.Index;
-            if (peer.StepBack(m.Log.Index, probe))
+            if (peer.StepBack(m.Log.Index, probe, m.SentAtMs))
             {
                 if (peer.State == ProgressState.Replicate)
                     peer.BecomeProbe();

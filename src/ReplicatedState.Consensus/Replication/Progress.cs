@@ -8,7 +8,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
 {
     private bool _wasActiveBefore;
     private bool _hasJustProbed;
-    private (ulong Through, bool WasRepeated) _probe;
+    private (ulong Through, long SentAtMs, bool WasRepeated) _probe;
 
     public RaftId Id { get; } = id;
 
@@ -162,7 +162,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     }
 
     /// <summary>Handles the rejection of the Append after <paramref name="refused"/>. Returns false if it is outdated.</summary>
-    public bool StepBack(ulong refused, ulong hint)
+    public bool StepBack(ulong refused, ulong hint, long sentAtMs)
     {
         if (State == ProgressState.Replicate)
         {
@@ -172,8 +172,8 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         }
         else
         {
-            // Several repeats may be rejected at once. Only the first rejection makes the leader send the entries again.
-            bool isProbeLost = _probe.WasRepeated && refused == ProbedThrough;
+            // Repeats of an earlier, lost probe may still be under way. Their rejections say nothing about this one.
+            bool isProbeLost = _probe.WasRepeated && refused == ProbedThrough && sentAtMs >= _probe.SentAtMs;
             if (Next - 1 != refused && !isProbeLost)
                 return false;
             Next = Math.Max(Math.Min(isProbeLost ? Next : refused, hint + 1), Match + 1);
@@ -186,7 +186,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     }
 
     /// <summary>Records that an Append was sent.</summary>
-    public void Sent(int entries, long bytes, ulong commit)
+    public void Sent(int entries, long bytes, ulong commit, long nowMs)
     {
         if (State == ProgressState.Replicate)
         {
@@ -201,7 +201,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         else if (entries > 0 || ProbedThrough > 0)
         {
             FlowPaused = _hasJustProbed = true;
-            _probe = entries > 0 ? (Next - 1 + (ulong)entries, false) : (ProbedThrough, true);
+            _probe = entries > 0 ? (Next - 1 + (ulong)entries, nowMs, false) : _probe with { WasRepeated = true };
         }
 
         SentCommit = commit;

@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Node;
@@ -8,6 +9,23 @@ namespace ReplicatedState.Runtime.Tests.Node;
 public sealed class SlowEntryLaneTests
 {
     private const int CommandBytes = 10_000;
+
+    [Fact]
+    public void Late_rejections_of_a_lost_probe_cause_no_further_copies()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = cluster.Nodes.First(node => !node.Leads());
+        int copies = -2; // neither the first one nor the probe arrives
+        cluster.Network.TransmissionUs = static (lane, _) => lane == Lane.Bulk ? 3000 * TestCluster.Raft.HeartbeatIntervalMs : 0;
+        cluster.Network.Judge = (_, to, _, frame) =>
+            to == follower.Address && frame.Length > CommandBytes && copies++ < 0 ? FrameFate.Lost : FrameFate.Arrives;
+
+        cluster.Leader.Command(Tally.Add(new string('a', CommandBytes), 1));
+        cluster.RunFor(10_000);
+
+        Assert.Equal(1, copies);
+        cluster.AssertReplicasBecomeEqual();
+    }
 
     [Theory]
     [InlineData("breaks")]
