@@ -15,6 +15,7 @@ internal sealed class SessionCall(CallEnvironment environment, MachineRoute rout
             Machine = route.Machine,
             Session = session,
             Timeout = AttemptTimeout,
+            TimeoutInQueue = Remaining,
         },
         cancellationToken);
 

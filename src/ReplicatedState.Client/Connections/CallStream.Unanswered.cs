@@ -29,7 +29,7 @@ internal sealed partial class CallStream
     private int _watches;
     private int _abandoned;
 
-    /// <summary>Whether a sent call was given up during the silence. Calls with short deadlines then add up to a long one.</summary>
+    /// <summary>Whether a call was given up during the silence. Calls with short deadlines then add up to a long one.</summary>
     private bool _missesReply;
 
     /// <summary>The lowest id that has got a result since the last sweep.</summary>
@@ -116,13 +116,23 @@ internal sealed partial class CallStream
     private void NoteAbandoned(PendingReply pending)
     {
         bool wasSent = pending.Id <= _outgoing.TakenThrough;
-        _missesReply |= wasSent && pending.Kind != ClientCallKind.Watch;
+        _missesReply |= (wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch;
 
         // A search passes all waiting calls, so it is made only after a share of them has ended.
         if (wasSent || ++_abandoned <= _pending.Count / 4)
             return;
         _abandoned = 0;
         _outgoing.DropUnwanted(_pending);
+    }
+
+    private void NoteReply(ulong id, in EndpointReply reply, PendingReply? pending)
+    {
+        // The node's transport confirms a withdrawal by itself, even if the node hangs.
+        if (pending is null && reply is { Status: ReplyStatus.Ok, Index: 0, Body.Bytes.IsEmpty: true })
+            return;
+        RestartSilence();
+        if (Refusal.IsResult(reply.Status) && pending?.Kind != ClientCallKind.Watch)
+            _firstServed = Math.Min(_firstServed, id);
     }
 
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
@@ -160,7 +170,7 @@ internal sealed partial class CallStream
 
             _overdue.Clear();
             _firstServed = ulong.MaxValue;
-            isSilent = AwaitsReply && now >= _silentAt;
+            isSilent = (AwaitsReply || _missesReply) && now >= _silentAt;
             if (isSilent)
                 _silentAt = After(SilenceRepeat);
             (_sweepsSoon, _sweepAt) = (false, long.MaxValue);

@@ -137,7 +137,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     {
         // Under the lock of End, so that either it sees the stream, or this method sees the end.
         lock (_gate)
-            _call = opened;
+            (_call, _missesReply) = (opened, false);
         _isThroughGateway = opened.Headers.Get(ClientProtocol.GatewayHeader) is not null;
         _isToUnjoinedNode = Identity is { IsNone: true };
         if (IsClosed)
@@ -261,9 +261,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             lock (_gate)
             {
                 pending = Remove(fields.Id);
-                RestartSilence();
-                if (reply.Status == ReplyStatus.Ok && pending?.Kind != ClientCallKind.Watch)
-                    _firstServed = Math.Min(_firstServed, fields.Id);
+                NoteReply(fields.Id, reply, pending);
             }
 
             if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)

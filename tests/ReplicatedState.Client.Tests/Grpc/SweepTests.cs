@@ -73,6 +73,19 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(1, _silences);
     }
 
+    [Fact]
+    public void Calls_that_are_cancelled_between_sweeps_while_the_stream_opens_add_up_to_a_silence()
+    {
+        for (int call = 0; call < 6; call++)
+        {
+            using var caller = new CancellationTokenSource(TimeSpan.FromMilliseconds(50), _time);
+            _ = Send(ClientCallKind.Query, timeoutMs: 10_000, caller.Token);
+            Pass(200);
+        }
+
+        Assert.Equal(1, _silences);
+    }
+
     private static async Task AssertLostAsync(Task<EndpointReply> call) =>
         Assert.Equal(Delivery.Lost, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
 

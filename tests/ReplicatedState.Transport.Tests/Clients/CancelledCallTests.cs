@@ -23,8 +23,10 @@ public sealed class CancelledCallTests
         await Wait.UntilAsync(() => _node.Kept.Single().IsAbandoned, "the cancellation arrived");
     }
 
-    [Fact]
-    public async Task Calls_with_short_deadlines_add_up_to_a_silence()
+    [Theory]
+    [InlineData(ClientCallKind.Command)]
+    [InlineData(ClientCallKind.Query)]
+    public async Task Calls_with_short_deadlines_add_up_to_a_silence(ClientCallKind kind)
     {
         await using NodeHost host = await NodeHost.StartAsync(_node);
         await using GrpcEndpoint endpoint = EndpointOf(host);
@@ -33,7 +35,7 @@ public sealed class CancelledCallTests
 
         foreach (int expected in new[] { 0, 0, 1 })
         {
-            await CancelAfterAsync(endpoint, ClientCallKind.Command, TimeSpan.FromMilliseconds(400));
+            await CancelAfterAsync(endpoint, kind, TimeSpan.FromMilliseconds(400));
             Assert.Equal(expected, silences);
         }
     }
