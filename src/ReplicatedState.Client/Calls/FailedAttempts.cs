@@ -59,6 +59,7 @@ internal sealed class FailedAttempts
         string cause = _unreachedLeader.WasSent
             ? $"The call was sent to {address}, and got no answer: {reason}."
             : $"This client can't reach it at {address}: {reason}. "
+                + "It may be down, or at transport.max_connections. "
                 + "If clients need other addresses than the nodes, set advertise_client on the nodes.";
         return new NotLeaderException($"{redirect.Message} {cause}", redirect.LeaderName, address);
     }

@@ -12,6 +12,9 @@ namespace ReplicatedState.Runtime.Apply;
 /// </remarks>
 internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<byte> bytes)
 {
+    /// <summary>Why a new session or idempotency key is refused.</summary>
+    public const string HistoryFull = "The group has as many sessions or idempotency keys as it may have.";
+
     public ReplyStatus Status { get; } = status;
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes;
@@ -98,7 +101,7 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
                 break;
             case ReplyStatus.Overloaded:
                 code = ReplyCodes.LeaderBusy;
-                message = "The group has as many sessions or idempotency keys as it may have.";
+                message = HistoryFull;
                 break;
         }
 

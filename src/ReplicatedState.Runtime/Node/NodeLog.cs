@@ -201,4 +201,11 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(51, LogLevel.Warning, "A listener for measurements threw, so metrics are incomplete. This warning is logged once")]
     public partial void MeterListenerFailed(Exception failure);
+
+    [LoggerMessage(
+        52,
+        LogLevel.Warning,
+        "Group {GroupName} has as many {What} as it may keep, and refuses new ones until old ones expire. "
+            + "This warning is logged at most once a minute")]
+    public partial void HistoryFull(string groupName, string what);
 }

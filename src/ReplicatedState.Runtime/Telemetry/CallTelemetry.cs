@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 
@@ -11,7 +12,9 @@ namespace ReplicatedState.Runtime.Telemetry;
 /// </remarks>
 internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, string group)
 {
+    private const long FullLogIntervalUs = 60_000_000;
     private bool _hasWarned;
+    private long _nextFullLogUs = long.MinValue;
 
     /// <summary>Starts the span of a call that has arrived, if the call is traced.</summary>
     public void Begin(NodeRequest request)
@@ -39,7 +42,11 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
     /// <summary>A call has ended.</summary>
     public void End(NodeRequest request, in NodeReply reply, long nowUs)
     {
-        Measure(request.Kind, reply.Status, nowUs - request.ArrivedUs);
+        // Cancelling is the usual way to end a watch.
+        if (request is not { Kind: RequestKind.Watch, IsAbandoned: true })
+            Measure(request.Kind, reply.Status, nowUs - request.ArrivedUs);
+        if (reply is { Status: ReplyStatus.Overloaded, Message: ReplicatedReply.HistoryFull })
+            WarnOfFullHistory(request.Kind, nowUs);
         if (request.Span is not { } span)
             return;
         if (request.CommittedUs is { } committedUs && reply.Index > 0)
@@ -99,6 +106,13 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
         {
             Activity.Current = current;
         }
+    }
+
+    private void WarnOfFullHistory(RequestKind kind, long nowUs)
+    {
+        long nextUs = Volatile.Read(ref _nextFullLogUs);
+        if (nowUs >= nextUs && Interlocked.CompareExchange(ref _nextFullLogUs, nowUs + FullLogIntervalUs, nextUs) == nextUs)
+            node.Log.HistoryFull(group, kind == RequestKind.OpenSession ? "sessions" : "idempotency keys");
     }
 
     private void Warn(Exception failure)
