@@ -6,6 +6,7 @@ internal sealed class FailedAttempts
     private (string Node, string? Reason) _lastFailure;
     private (string Node, string? Reason) _otherFailure;
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
+    private Dictionary<string, ConsensusException>? _overloads;
 
     /// <summary>The last reply that said that its attempt wasn't executed; null if there was none.</summary>
     public ConsensusException? LastRefusal { get; private set; }
@@ -16,6 +17,7 @@ internal sealed class FailedAttempts
 
     public void NoteUnanswered(in EndpointReply reply, IClientEndpoint endpoint)
     {
+        _overloads?.Remove(endpoint.Address);
         NoteFailure(endpoint.Address, reply.Message);
         if (LastRefusal is NotLeaderException redirect
             && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
@@ -24,9 +26,12 @@ internal sealed class FailedAttempts
 
     public void NoteAnswered(in EndpointReply reply, IClientEndpoint endpoint)
     {
+        _overloads?.Remove(endpoint.Address);
         if (reply.Status != ReplyStatus.OutcomeUnknown)
         {
             LastRefusal = Refusal.ToException(reply);
+            if (reply.Status == ReplyStatus.Overloaded)
+                (_overloads ??= new(StringComparer.OrdinalIgnoreCase))[endpoint.Address] = LastRefusal;
             return;
         }
 
@@ -38,6 +43,8 @@ internal sealed class FailedAttempts
     /// <summary>The error of a call that has used up its lifetime or its retries.</summary>
     public ConsensusException ToException(TimeSpan lifetime) => LastRefusal switch
     {
+        // A call leaves an overloaded leader, and may end just after a follower has sent it back.
+        NotLeaderException { LeaderAddress: { } address } when _overloads?.GetValueOrDefault(address) is { } overload => overload,
         NotLeaderException { LeaderAddress: { } address } redirect when address == _unreachedLeader.Address => WithCause(redirect, address),
         { } refusal => refusal,
         null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),

@@ -1,0 +1,32 @@
+using ReplicatedState.Client.Tests.Scripted;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Tests.Calls;
+
+/// <summary>A call goes back and forth between an overloaded leader and its followers, and may end at any of them.</summary>
+public sealed class OverloadedLeaderTests
+{
+    private static readonly EndpointReply Full = new() { Status = ReplyStatus.Overloaded, Message = ClientProtocol.Full };
+
+    public static TheoryData<int> Retries => [1, 2, 3, 4, 5];
+
+    [Theory]
+    [MemberData(nameof(Retries))]
+    public Task A_redirect_does_not_hide_the_leaders_refusal(int retries) =>
+        Assert.ThrowsAsync<OverloadedException>(() => QueryAsync(retries, static _ => Full));
+
+    [Theory]
+    [MemberData(nameof(Retries))]
+    public Task A_leader_that_has_become_unreachable_is_not_reported_as_overloaded(int retries) =>
+        Assert.ThrowsAsync<NotLeaderException>(() => QueryAsync(retries, static attempt => attempt == 0 ? Full : Reply.NotSent()));
+
+    private static async Task QueryAsync(int retries, Func<int, EndpointReply> leader)
+    {
+        int attempts = 0;
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? leader(attempts++) : Reply.NotLeader("a:1"));
+        await using var client = new TestClient(cluster, options => options.Resilience.MaxRetries = retries);
+        Task call = client.QueryAsync("q");
+        await client.AdvanceUntilEndAsync(call);
+        await call;
+    }
+}
