@@ -168,7 +168,11 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
     {
         if (parts.View.State.ClusterId is null)
             return parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.";
-        string leader = parts.Groups.Find(GroupId.System)?.Status.LeaderName ?? "none yet";
+
+        // The stored commit index lags, so a restarted node may need a leader to learn of a machine that it has run before.
+        if (parts.Groups.Find(GroupId.System)?.Status.LeaderName is not { } leader)
+            return $"Node '{_node.Options.Name}' knows no leader of the group '{SystemMachine.MachineName}', and needs one to start the "
+                + "machine. Check that a majority of the voters runs, and that this node reaches them.";
         return $"The cluster doesn't run the machine yet. The leader of the group '{SystemMachine.MachineName}' ({leader}) "
             + "begins it when its binary has the machine, and it reaches a majority of the recorded voters.";
     }

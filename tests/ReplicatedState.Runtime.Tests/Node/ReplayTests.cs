@@ -7,6 +7,20 @@ namespace ReplicatedState.Runtime.Tests.Node;
 public sealed class ReplayTests
 {
     [Fact]
+    public void A_node_that_restarts_alone_before_it_has_stored_the_commit_of_its_machine_names_the_missing_leader()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.Nodes.ForEach(static node => node.Kill());
+        cluster.Nodes[0].Start();
+        cluster.RunFor(2000);
+
+        TestCall call = cluster.Nodes[0].Command(Tally.Add("a", 1));
+
+        Assert.Equal(ReplyStatus.NoLeader, call.Status);
+        Assert.Contains("knows no leader of the group 'system'", call.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Equal_seeds_make_equal_runs_turn_by_turn()
     {
         Assert.Equal(Run(7), Run(7));
