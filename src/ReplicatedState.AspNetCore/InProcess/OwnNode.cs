@@ -19,10 +19,10 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 
     public bool KeepsUp(string? machine) => node.TakingQueries(machine) is { Parts.FollowerReads.ArePrompt: true };
 
-    public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
+    public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, ReadConsistency consistency, out EndpointReply reply)
     {
         if (node.TakingQueries(machine) is { } replica
-            && replica.Parts.Queries.TryAnswerOwn(query, wait: null, out NodeReply answer, out ReplyBuffer body))
+            && replica.Parts.Queries.TryAnswerOwn(query, consistency, out NodeReply answer, out ReplyBuffer body))
         {
             reply = NodeReplies.Convert(answer, body);
             return true;

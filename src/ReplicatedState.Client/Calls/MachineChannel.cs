@@ -68,14 +68,16 @@ internal sealed class MachineChannel(
             && SharedReadCall.TryBegin(environment, route, request, cancellationToken) is { } first)
             return SharedReadCall.AwaitAsync(first, environment, route, seen, request, cancellationToken);
 
-        // A local query waits for nothing, and preparing for retries and replies would take longer than answering it.
-        if (consistency.Level != ConsistencyLevel.Local
+        // If a query waits for nothing, preparing for retries and replies would take longer than answering it.
+        if (consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.BoundedStaleness
             || environment.Options.OwnNode is not { } node
             || !environment.Admits(request, cancellationToken)
-            || !node.TryQuery(route.Machine, request.Written, out EndpointReply reply))
+            || !route.BeginsAtOwnNode(consistency.Level)
+            || !node.TryQuery(route.Machine, request.Written, seen.Resolve(consistency), out EndpointReply reply))
             return SendQueryAsync(request, consistency, isSampled: false, cancellationToken);
         request.Dispose();
         seen.Note(reply);
+        route.NoteQueryResult(consistency.Level);
         return reply.Status == ReplyStatus.Ok ? new(reply.Body) : ValueTask.FromException<ReplyBuffer>(Refusal.ToException(reply));
     }
 

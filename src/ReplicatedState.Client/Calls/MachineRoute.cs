@@ -92,6 +92,17 @@ internal sealed class MachineRoute
         ? node.Serves(Machine)
         : node.Leads(Machine) || (node.KeepsUp(Machine) && PreferredFor(level).IsCalm));
 
+    /// <summary>Whether the first attempt of a node's own query goes to that node.</summary>
+    public bool BeginsAtOwnNode(ConsistencyLevel level) =>
+        PreferredFor(level).Current == _environment.Directory.First || AsksOwnNode(level);
+
+    /// <summary>Notes the result of a query that needed no <see cref="QueryCall"/>.</summary>
+    public void NoteQueryResult(ConsistencyLevel level)
+    {
+        CancelledQueries(level).NoteResult();
+        PreferredFor(level).NoteResult();
+    }
+
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)
     {

@@ -49,7 +49,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         _request = request;
         WasSent = false;
         _ownSession = consistency == ReadConsistency.Session;
-        _consistency = _ownSession ? ReadConsistency.AtLeast(seen.Token) : consistency;
+        _consistency = seen.Resolve(consistency);
         Seen = seen;
         Restart();
     }

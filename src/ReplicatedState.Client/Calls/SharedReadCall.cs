@@ -12,7 +12,7 @@ internal static class SharedReadCall
         ReplicatedStateClientOptions options = environment.Options;
         if (route.SharedReads is not { } reads
             || !environment.Admits(request, token)
-            || (route.Reader.Current != environment.Directory.First && !route.AsksOwnNode(ConsistencyLevel.Linearizable)))
+            || !route.BeginsAtOwnNode(ConsistencyLevel.Linearizable))
             return null;
         return reads.TryBegin(request.Written, RetriedCall.Min(options.AttemptTimeout, options.CallTimeout), token);
     }
@@ -36,8 +36,7 @@ internal static class SharedReadCall
                 if (reply is not { Delivery: Delivery.Answered, Status: ReplyStatus.Ok })
                     return await ContinueAsync(reply, environment, route, AsCall(), token).ConfigureAwait(false);
                 seen.Note(reply);
-                route.CancelledQueries(ConsistencyLevel.Linearizable).NoteResult();
-                route.Reader.NoteResult();
+                route.NoteQueryResult(ConsistencyLevel.Linearizable);
                 return reply.Body;
             }
         }

@@ -20,8 +20,8 @@ internal interface IOwnNode
     /// <summary>Whether the node serves a machine, gets answers from its leader, and applies entries as they are committed.</summary>
     bool KeepsUp(string? machine);
 
-    /// <summary>Runs a query at <see cref="ReadConsistency.Local"/> on this thread. False if it has to be sent as a call.</summary>
-    bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply);
+    /// <summary>Runs a query on this thread, if the state is recent enough. False if it has to be sent as a call.</summary>
+    bool TryQuery(string? machine, ReadOnlyMemory<byte> query, ReadConsistency consistency, out EndpointReply reply);
 
     /// <summary>Creates the path for a machine's linearizable queries; null if all of them are calls.</summary>
     ISharedReads? CreateSharedReads(string? machine);

@@ -20,6 +20,10 @@ internal sealed class SeenHistory(SessionToken token)
         }
     }
 
+    /// <summary>Gives <see cref="ReadConsistency.Session"/> the token of this session.</summary>
+    public ReadConsistency Resolve(ReadConsistency consistency) =>
+        consistency == ReadConsistency.Session ? ReadConsistency.AtLeast(Token) : consistency;
+
     /// <summary>
     /// Records the state that a reply has seen. Replies arrive in any order, so the index only grows, unless the cluster was recovered from
     /// an older state.

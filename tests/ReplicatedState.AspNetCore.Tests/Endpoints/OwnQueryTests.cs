@@ -7,7 +7,7 @@ using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 
-/// <summary>Local queries of a node's own client, which the node answers without a call.</summary>
+/// <summary>Queries of a node's own client, which the node answers without a call.</summary>
 [Collection(nameof(OwnQueryTests))]
 [CollectionDefinition(nameof(OwnQueryTests), DisableParallelization = true)] // another test's listener would have them traced as calls
 public sealed class OwnQueryTests : IAsyncLifetime
@@ -52,6 +52,16 @@ public sealed class OwnQueryTests : IAsyncLifetime
 
         Assert.Equal(_divider.SessionToken with { Index = session.SessionToken.Index }, session.SessionToken);
         Assert.True(session.SessionToken.Index >= _divider.SessionToken.Index);
+    }
+
+    [Fact]
+    public async Task A_session_that_is_ahead_of_the_state_gets_no_answer_from_it()
+    {
+        IDividerClient ahead = _divider.WithSession(_divider.SessionToken with { Index = _divider.SessionToken.Index + 1000 });
+
+        await Assert.ThrowsAsync<InvalidConsistencyException>(() => ahead.ByAsync(1, ReadConsistency.Session).AsTask());
+
+        Assert.Equal(12, await _divider.ByAsync(1, ReadConsistency.Session));
     }
 
     [Fact]
@@ -101,10 +111,10 @@ public sealed class OwnQueryTests : IAsyncLifetime
         var writer = new MessagePack.MessagePackWriter(query);
         DividerWire.ByQuery.Write(ref writer, 1);
         writer.Flush();
-        Assert.True(own.TryQuery("divider", query.Written, out _));
+        Assert.True(own.TryQuery("divider", query.Written, ReadConsistency.Local, out _));
 
         _node.Dispose();
 
-        Assert.False(own.TryQuery("divider", query.Written, out _));
+        Assert.False(own.TryQuery("divider", query.Written, ReadConsistency.Local, out _));
     }
 }

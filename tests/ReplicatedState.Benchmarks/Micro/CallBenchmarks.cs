@@ -47,6 +47,9 @@ public class CallBenchmarks
     [Benchmark(OperationsPerInvoke = Reads)]
     public Task LeasedRead() => ReadAsync(ReadConsistency.Lease);
 
+    [Benchmark(OperationsPerInvoke = Reads)]
+    public Task SessionRead() => ReadAsync(ReadConsistency.Session);
+
     [Benchmark(OperationsPerInvoke = 2 * ParallelReads)]
     public Task LocalReadsOfTwoThreads() => ReadInParallelAsync(() => _kv.GetAsync(MachineBenchmarks.Key, ReadConsistency.Local));
 

@@ -5,6 +5,24 @@ namespace ReplicatedState.Client.Tests.Calls;
 /// <summary>Session queries require at least the index that the client has already seen.</summary>
 public sealed class SessionReadTests
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_nodes_own_client_needs_no_call_until_it_has_left_that_node(bool isLeased)
+    {
+        ReadConsistency consistency = isLeased ? ReadConsistency.Lease : ReadConsistency.Session;
+        var own = new ScriptedOwnNode { Result = static () => Reply.Ok("own") };
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.NotLeader("b:1") : Reply.Ok("other"));
+        await using var client = new TestClient(cluster, options => options.OwnNode = own);
+        Assert.Equal("own", await client.QueryAsync("q", consistency));
+
+        own.Result = null;
+        await client.QueryAsync("q", consistency);
+        own.Result = static () => Reply.Ok("own");
+
+        Assert.Equal("other", await client.QueryAsync("q", consistency));
+    }
+
     [Fact]
     public async Task A_session_query_requires_the_index_of_the_last_acknowledged_command()
     {

@@ -39,6 +39,24 @@ public sealed class ShortDeadlineTests
     }
 
     [Fact]
+    public async Task A_nodes_own_client_stays_while_that_node_answers_other_queries_without_calls()
+    {
+        var own = new ScriptedOwnNode { Members = "a:1,b:1" };
+        var cluster = new ScriptedCluster(_ => Never);
+        await using var client = new TestClient(cluster, options => options.OwnNode = own, "a:1");
+
+        for (int call = 0; call < 10; call++)
+        {
+            own.Result = null;
+            await CancelAsync(client, "local query");
+            own.Result = static () => Reply.Ok("own");
+            Assert.Equal("own", await client.QueryAsync("q", ReadConsistency.Local).WaitAsync(TimeSpan.FromSeconds(30)));
+        }
+
+        Assert.All(cluster.Log, static sent => Assert.Equal("a:1", sent.Address));
+    }
+
+    [Fact]
     public async Task A_client_stays_while_other_calls_of_the_kind_get_results()
     {
         var cluster = new ScriptedCluster(sent => sent.Payload == "x" ? Never : Task.FromResult(Reply.Ok()));

@@ -2,7 +2,7 @@ using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Tests.Scripted;
 
-/// <summary>A client's own node that takes all queries as calls.</summary>
+/// <summary>A client's own node that takes queries as calls, unless it has a result at hand.</summary>
 internal sealed class ScriptedOwnNode : IOwnNode
 {
     public ClusterIdentity Cluster { get; init; }
@@ -10,6 +10,8 @@ internal sealed class ScriptedOwnNode : IOwnNode
     public string Members { get; init; } = "";
 
     public bool IsServing { get; set; }
+
+    public Func<EndpointReply>? Result { get; set; }
 
     public ISharedReads? SharedReads { get; init; }
 
@@ -21,9 +23,9 @@ internal sealed class ScriptedOwnNode : IOwnNode
 
     public bool KeepsUp(string? machine) => IsServing;
 
-    public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, out EndpointReply reply)
+    public bool TryQuery(string? machine, ReadOnlyMemory<byte> query, ReadConsistency consistency, out EndpointReply reply)
     {
-        reply = default;
-        return false;
+        reply = Result?.Invoke() ?? default;
+        return Result is not null;
     }
 }

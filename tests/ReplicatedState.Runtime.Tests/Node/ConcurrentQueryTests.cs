@@ -130,7 +130,7 @@ public sealed class ConcurrentQueryTests : IDisposable
 
     private long? AskOwn(string key)
     {
-        if (!_queries.TryAnswerOwn(Tally.TotalOf(key), wait: null, out NodeReply reply, out ReplyBuffer body))
+        if (!_queries.TryAnswerOwn(Tally.TotalOf(key), ReadConsistency.Local, out NodeReply reply, out ReplyBuffer body))
             return null;
         Assert.Equal(ReplyStatus.Ok, reply.Status);
         using (body)

@@ -41,7 +41,7 @@ public sealed partial class SlowMachineTests
 
         await Task.Run(() => Array.ForEach(reads, node.Submit)).WaitAsync(Patience);
         GroupReplica replica = node.RunningParts.Groups.Find(TestCluster.Machine)!;
-        Assert.False(replica.Parts.Queries.TryAnswerOwn(Tally.TotalOf("a"), wait: null, out _, out _));
+        Assert.False(replica.Parts.Queries.TryAnswerOwn(Tally.TotalOf("a"), ReadConsistency.Local, out _, out _));
         await AnsweredAsync(node, new TestCall { Kind = RequestKind.Command, Machine = Other, Payload = Payload.Of(Tally.Add("a", 1)) });
 
         Assert.DoesNotContain(reads, static read => read.IsComplete);

@@ -44,23 +44,33 @@ internal sealed partial class Queries
     /// <summary>The lease is checked before and after the query, as on the shard. In all other cases the shard decides.</summary>
     private bool TryAnswerByPublishedLease(NodeRequest query)
     {
-        if (query.InPages || !node.Options.Advanced.ReadIndex || !machine.HasQuickQueries || machine.IsLent)
-            return false;
-        if (!lease.Holds(out HardState before))
+        if (query.InPages || !MayRunByLease(out HardState before))
             return false;
         using FrameBuffer body = FrameBuffer.Rent();
         if (!TryRunFrom(before.Commit, query, body, out NodeReply reply, out _))
             return false;
 
         long tookUs = node.Clock.MonotonicUs - query.ArrivedUs;
-        // The machine has passed its probation, so one slow query is enough.
-        if (tookUs >= node.Options.Raft.TickMs * 1000L)
-            _pace.PauseBriefly(query.ArrivedUs, tookUs);
         _pace.Count(query.ArrivedUs, tookUs);
-        if (!lease.Holds(out HardState after) || after.Term != before.Term)
+        if (!EndRunByLease(before.Term, query.ArrivedUs, tookUs))
             return false;
         Reply(query, reply, null);
         return true;
+    }
+
+    private bool MayRunByLease(out HardState state)
+    {
+        state = default;
+        return node.Options.Advanced.ReadIndex && machine.HasQuickQueries && !machine.IsLent && lease.Holds(out state);
+    }
+
+    /// <summary>Returns whether the lease of a term still covers a query that has run.</summary>
+    private bool EndRunByLease(ulong term, long beganUs, long tookUs)
+    {
+        // The machine has passed its probation, so one slow query is enough.
+        if (tookUs >= node.Options.Raft.TickMs * 1000L && _pace.Allows(beganUs + tookUs))
+            _pace.PauseBriefly(beganUs, tookUs);
+        return lease.Holds(out HardState after) && after.Term == term;
     }
 
     /// <summary>Runs a query if the machine is free, and has applied an index.</summary>
