@@ -64,7 +64,10 @@ internal sealed class NodeParts
         Protection = protection;
         _audit = new OrderAudit(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Audit"), options));
         var log = new NodeLog(new NodeScopeLogger(services.Loggers.CreateLogger("ReplicatedState.Node"), options));
-        Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log);
+        Node = new NodeContext(options, identity, services.Entropy.DrawUInt64(), services.Clock, log)
+        {
+            Heap = services.Heap is { } heap ? new HeapGuard(heap) : null,
+        };
         Metrics = new NodeMetrics(Node, services.Meter);
         Machines = new MachineCatalog(machines);
         Admission = new AdmissionLimit(options.PendingRequestsMax, options.PendingBytesMax);

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.Runtime.Cursors;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
@@ -38,6 +39,7 @@ internal static class NodeFactory
                 Loggers = loggers,
                 Meter = meters.Create(StatusMetrics.MeterName),
                 IsThreadPoolWaiting = new ThreadPoolProbe().IsWaiting,
+                Heap = new ProcessHeap(),
             },
             [.. machines]);
     }

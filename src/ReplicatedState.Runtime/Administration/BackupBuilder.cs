@@ -2,6 +2,7 @@ using System.Text;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Scheduling;
@@ -25,6 +26,8 @@ internal sealed class BackupBuilder(
     ILogStore store,
     IEntropy entropy) : IDisposable
 {
+    private const string NoMemory = "The heap has no room to replay its log on a copy of its state. Raise the process's memory limit.";
+
     private readonly SnapshotStore _snapshots = new(protection.SnapshotDisk, directory.SnapshotPath);
     private readonly SortedDictionary<GroupId, IStorageFile> _files = [];
     private readonly SortedDictionary<GroupId, GroupStatus> _logEnds = [];
@@ -136,10 +139,23 @@ internal sealed class BackupBuilder(
 
     private RecordedLog Record(ClusterGroup group, GroupStatus end, CancellationToken cancellationToken)
     {
+        using IDisposable? copy = node.Heap?.BeginCopy();
+        try
+        {
+            return Replay(group, end, cancellationToken);
+        }
+        catch (Exception error) when (HeapGuard.Explains(error))
+        {
+            throw Refusal(group.Name, NoMemory);
+        }
+    }
+
+    private RecordedLog Replay(ClusterGroup group, GroupStatus end, CancellationToken cancellationToken)
+    {
         StateMachineDefinition definition = machines.DefinitionOf(group.Machine)!;
         if (!_files.TryGetValue(group.Id, out IStorageFile? snapshot))
             _files.Add(group.Id, snapshot = SaveInitialState(group, definition));
-        var copy = new OfflineReplica(group, definition, snapshot);
+        var copy = new OfflineReplica(group, definition, snapshot, node.Heap);
         IEnumerable<Entry> entries = store.Range(group.Id, end.FirstIndex - 1, end.Applied);
         var answers = new List<SavedAnswer>();
         long length = SavedLog.Encode(entries.Select(Apply)).Sum(static piece => (long)piece.Length);
@@ -153,10 +169,13 @@ internal sealed class BackupBuilder(
         (Entry, SavedAnswer) Apply(Entry entry)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            node.Heap?.Check();
             bool isCovered = entry.Index <= copy.Machine.AppliedIndex;
-            answers.Add(isCovered ? default : copy.Apply(entry) ?? throw Refusal(group.Name, copy.Machine.HaltReason!));
+            answers.Add(isCovered ? default : copy.Apply(entry) ?? throw Refusal(group.Name, WhyHalted()));
             return (entry, answers[^1]);
         }
+
+        string WhyHalted() => copy.Thrown is { } cause && HeapGuard.Explains(cause) ? NoMemory : copy.Machine.HaltReason!;
     }
 
     /// <summary>A group without a snapshot gets one at its first entry, the configuration. So its whole history can be restored.</summary>

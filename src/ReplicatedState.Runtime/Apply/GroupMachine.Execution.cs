@@ -3,6 +3,7 @@ using MessagePack;
 using ReplicatedState.Batches;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply.Sessions;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Serialization;
 
@@ -164,7 +165,7 @@ public sealed partial class GroupMachine
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         try
         {
-            IStateMachine machine = Migrate(version, entry.Index, entry.Term, entry.LogTimeMs, out next);
+            IStateMachine machine = Migrate(version, entry.Index, entry.Term, entry.LogTimeMs, Heap, out next);
             CommitEffects(entry);
             _effects.Machine = machine;
             InEffect = version;
@@ -188,7 +189,7 @@ public sealed partial class GroupMachine
     /// migration that throws there would halt every replica.
     /// </summary>
     /// <returns>What went wrong, as the end of a sentence; null if nothing did, or there is nothing to try.</returns>
-    internal string? TryMigrations(int version)
+    internal string? TryMigrations(int version, HeapGuard? heap = null)
     {
         if (HaltReason is not null || version <= MachineVersion || version > _definition.Manifest.Version)
             return null;
@@ -197,7 +198,7 @@ public sealed partial class GroupMachine
         _context.IsTrial = true;
         try
         {
-            Migrate(InEffect with { Machine = version }, AppliedIndex + 1, AppliedTerm, LogTimeMs, out next);
+            Migrate(InEffect with { Machine = version }, AppliedIndex + 1, AppliedTerm, LogTimeMs, heap, out next);
             return null;
         }
         catch (Exception exception)
@@ -216,7 +217,7 @@ public sealed partial class GroupMachine
     /// The machine at a version; the current one is left unchanged. <paramref name="next"/> is the version under way, also if its migration
     /// throws.
     /// </summary>
-    private IStateMachine Migrate(EffectiveVersion version, ulong index, ulong term, long logTimeMs, out int next)
+    private IStateMachine Migrate(EffectiveVersion version, ulong index, ulong term, long logTimeMs, HeapGuard? heap, out int next)
     {
         IStateMachine machine = Machine;
         for (next = MachineVersion + 1; next <= version.Machine; next++)
@@ -224,7 +225,7 @@ public sealed partial class GroupMachine
             // Commands and timers have no negative ordinals, so a migration gets ids and random numbers of its own.
             UInt128 secret = SecretAt(index, term, version.Level);
             _context.Begin(secret, index, term, ordinal: -next, logTimeMs, next, CommandHeader.Anonymous, timer: null, version.Level);
-            machine = StateMigration.Run(_definition, machine, next, _context);
+            machine = StateMigration.Run(_definition, machine, next, _context, heap);
         }
 
         return machine;

@@ -3,6 +3,7 @@ using MessagePack;
 using ReplicatedState.Consensus;
 using ReplicatedState.Events;
 using ReplicatedState.Runtime.Apply.Sessions;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Serialization;
 using ReplicatedState.Timers;
@@ -20,6 +21,9 @@ public sealed partial class GroupMachine
 {
     internal const int SnapshotFormatVersion = 1;
     internal const int SnapshotPartsCount = 15;
+
+    /// <summary>For a copy that the node can do without: ends a restore or a migration before it fills the heap.</summary>
+    internal HeapGuard? Heap { get; init; }
 
     /// <summary>Writes the replica's state as of <see cref="AppliedIndex"/>.</summary>
     /// <exception cref="InvariantViolationException">The machine is halted, and its state may be half changed.</exception>
@@ -61,7 +65,7 @@ public sealed partial class GroupMachine
     {
         try
         {
-            var reader = new MessagePackReader(from);
+            var reader = new MessagePackReader(Heap?.Watch(from) ?? from);
             ReadSnapshot(ref reader);
         }
         catch (Exception exception) when (exception is not (InvalidSnapshotException or StorageFailedException or OutOfMemoryException))

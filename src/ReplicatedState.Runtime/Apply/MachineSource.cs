@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
 
 namespace ReplicatedState.Runtime.Apply;
 
@@ -21,5 +22,6 @@ internal sealed class MachineSource(
     public bool CanReplayWholeLog => genesis.MachineVersion >= Manifest.OldestVersion;
 
     /// <summary>A machine before entry 1.</summary>
-    public GroupMachine New() => new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts };
+    public GroupMachine New(HeapGuard? heap = null) =>
+        new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts, Heap = heap };
 }

@@ -32,7 +32,7 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     public void OnSnapshotSaved(StoredSnapshot snapshot) => Post(ShardMail.SnapshotSaved(replica, snapshot));
 
     /// <inheritdoc/>
-    public void OnSnapshotFlawed(ulong index, string flaw) => Post(ShardMail.SnapshotFlawed(replica, index, flaw));
+    public void OnSnapshotFlawed(ulong index, SnapshotFlaw flaw) => Post(ShardMail.SnapshotFlawed(replica, index, flaw));
 
     /// <inheritdoc/>
     public void OnSnapshotUnfitting(ulong index) => Post(ShardMail.SnapshotUnfitting(replica, index));

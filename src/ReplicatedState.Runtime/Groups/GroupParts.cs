@@ -150,7 +150,7 @@ internal sealed class GroupParts
             node, group, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp, Defeats);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
-        Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, publish);
+        Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, node.Heap, publish);
         var idleness = new Idleness(node, Core, group.Id, Machine, Loans, Calls, Capture, Installation, Time, Reports, services.Peers);
         Quiescence = new Quiescence(node, group.Id, Core, services.Heartbeats, idleness, statistics, Reports, CatchingUp, CommitWatch);
         var report = new StatusReport(

@@ -38,7 +38,7 @@ internal static class MailDelivery
                 parts.Capture.OnSaved((StoredSnapshot)mail.Subject!);
                 break;
             case ShardMailKind.SnapshotFlawed:
-                parts.Capture.OnFlawed(mail.Number, (string)mail.Subject!);
+                parts.Capture.OnFlawed(mail.Number, (SnapshotFlaw)mail.Subject!);
                 replica.Publish();
                 break;
             case ShardMailKind.SnapshotUnfitting:

@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -10,6 +11,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <param name="capture">Takes snapshots.</param>
 /// <param name="comparison">Compares the replicas' states.</param>
 /// <param name="succession">Transfers leadership.</param>
+/// <param name="heap">Ends a trial before it fills the heap.</param>
 /// <param name="publish">Publishes the group's status, with the hash of the state if there is one, and returns it.</param>
 internal sealed class OperatorRequests(
     GroupMachineSlot machine,
@@ -17,6 +19,7 @@ internal sealed class OperatorRequests(
     SnapshotCapture capture,
     LeaderComparison comparison,
     Succession succession,
+    HeapGuard? heap,
     Func<UInt128?, GroupStatus> publish)
 {
     private readonly List<GroupOperation> _inspections = [];
@@ -66,7 +69,7 @@ internal sealed class OperatorRequests(
             return false;
         }
 
-        loans.GiveWithMachine(new MigrationTrial(machine.Lend(), _trials[0].Version));
+        loans.GiveWithMachine(new MigrationTrial(machine.Lend(), _trials[0].Version, heap));
         return true;
     }
 

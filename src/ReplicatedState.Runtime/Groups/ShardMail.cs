@@ -131,7 +131,7 @@ internal readonly struct ShardMail
     public static ShardMail SnapshotSaved(GroupReplica replica, StoredSnapshot snapshot) =>
         new() { Kind = ShardMailKind.SnapshotSaved, Replica = replica, Subject = snapshot };
 
-    public static ShardMail SnapshotFlawed(GroupReplica replica, ulong index, string flaw) =>
+    public static ShardMail SnapshotFlawed(GroupReplica replica, ulong index, SnapshotFlaw flaw) =>
         new() { Kind = ShardMailKind.SnapshotFlawed, Replica = replica, Number = index, Subject = flaw };
 
     public static ShardMail SnapshotUnfitting(GroupReplica replica, ulong index) =>

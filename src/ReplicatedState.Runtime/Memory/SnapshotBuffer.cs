@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Memory;
 /// The memory into which a machine's state is written while the machine is paused. It consists of pooled pieces, so it grows without copies
 /// and without the large object heap.
 /// </summary>
-internal sealed class SnapshotBuffer : IBufferWriter<byte>, IDisposable
+/// <param name="heap">Is checked before each further piece; null if the state has to be written in any case.</param>
+internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byte>, IDisposable
 {
     private const int PieceBytes = 64 * 1024;
     private readonly List<(byte[] Bytes, int Used)> _full = [];
@@ -72,6 +73,7 @@ internal sealed class SnapshotBuffer : IBufferWriter<byte>, IDisposable
     {
         if (_current.Length - _used >= Math.Max(sizeHint, 1))
             return;
+        heap?.Check();
 
         // Rented first: after a failure, a piece that is both full and current would return to the pool twice.
         byte[] next = RentEmpty(Math.Max(sizeHint, PieceBytes));

@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
@@ -43,6 +44,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     public IClock Clock { get; } = clock;
 
     public NodeLog Log { get; } = log;
+
+    /// <summary>Guards the copies of a state that the node can do without; null if the heap isn't watched.</summary>
+    public HeapGuard? Heap { get; init; }
 
     /// <summary>The identity. It is replaced as a whole when the node joins a cluster; any thread may read it.</summary>
     public NodeIdentity Identity

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Transport;
@@ -36,4 +37,7 @@ public sealed record NodeServices
 
     /// <inheritdoc cref="ThreadPoolProbe.IsWaiting"/>
     internal Func<bool> IsThreadPoolWaiting { get; init; } = static () => false;
+
+    /// <summary>The heap that copies of a state must not fill; null if it isn't watched.</summary>
+    internal IHeap? Heap { get; init; }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
@@ -14,10 +15,10 @@ internal sealed class OfflineReplica : IApplyObserver
 
     /// <summary>Begins at a snapshot, or without one before the first entry.</summary>
     /// <exception cref="InvalidSnapshotException">The machine can't read the snapshot.</exception>
-    public OfflineReplica(ClusterGroup group, StateMachineDefinition definition, IStorageFile? snapshot)
+    public OfflineReplica(ClusterGroup group, StateMachineDefinition definition, IStorageFile? snapshot, HeapGuard? heap = null)
     {
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
-        Machine = new GroupMachine(group.Id, definition, group.Genesis, this);
+        Machine = new GroupMachine(group.Id, definition, group.Genesis, this) { Heap = heap };
         if (snapshot is null)
             return;
         // A view, so that the caller's file stays open.

@@ -21,7 +21,7 @@ internal interface ISnapshotClient
     void OnSnapshotSaved(StoredSnapshot snapshot);
 
     /// <summary>A captured state couldn't be read back and was not kept.</summary>
-    void OnSnapshotFlawed(ulong index, string flaw);
+    void OnSnapshotFlawed(ulong index, SnapshotFlaw flaw);
 
     /// <summary>A captured state was larger than the free space and was not written.</summary>
     void OnSnapshotUnfitting(ulong index);

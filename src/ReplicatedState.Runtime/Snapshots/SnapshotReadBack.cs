@@ -11,23 +11,28 @@ namespace ReplicatedState.Runtime.Snapshots;
 /// </summary>
 internal static class SnapshotReadBack
 {
-    /// <summary>Why the next start couldn't restore the captured state; null if it could.</summary>
+    /// <summary>Why the captured state couldn't be restored; null if it could.</summary>
     /// <param name="machines">Makes machines of the group.</param>
     /// <param name="captured">What would be written to the file.</param>
     /// <param name="hash">The hash of the state at the moment when it was captured.</param>
-    public static string? FindFlaw(MachineSource machines, in ReadOnlySequence<byte> captured, UInt128 hash)
+    /// <param name="heap">Ends the attempt before it fills the heap.</param>
+    public static SnapshotFlaw? FindFlaw(MachineSource machines, in ReadOnlySequence<byte> captured, UInt128 hash, HeapGuard? heap)
     {
         // The application's constructors run on this thread, and may depend on its culture.
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         try
         {
-            GroupMachine copy = machines.New();
+            GroupMachine copy = machines.New(heap);
             copy.ReadSnapshot(captured);
-            return copy.ComputeStateHash() == hash ? null : DescribeDifference(machines.Manifest, copy, captured);
+            return copy.ComputeStateHash() == hash ? null : new(DescribeDifference(machines.Manifest, copy, captured));
+        }
+        catch (Exception error) when (HeapGuard.Explains(error))
+        {
+            return SnapshotFlaw.LackOfMemory;
         }
         catch (Exception error) when (IsOfTheState(error))
         {
-            return error.Message;
+            return new(error.Message);
         }
     }
 
@@ -38,7 +43,7 @@ internal static class SnapshotReadBack
 
     private static string DescribeDifference(StateMachineManifest manifest, GroupMachine copy, in ReadOnlySequence<byte> captured)
     {
-        using var again = new SnapshotBuffer();
+        using var again = new SnapshotBuffer(copy.Heap);
         copy.WriteSnapshot(again);
         List<string> members = StateMembers.Differing(manifest, captured, again.AsSequence());
         string which = members.Count == 0

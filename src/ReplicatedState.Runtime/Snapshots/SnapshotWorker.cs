@@ -139,7 +139,8 @@ internal sealed class SnapshotWorker : IActor
         switch (mail.Kind)
         {
             case SnapshotMailKind.Save:
-                Write(mail.Client!, mail.Header!, mail.Buffer!, mail.Hash);
+                using (_node.Heap?.BeginCopy(mail.Buffer!.Length))
+                    Write(mail.Client!, mail.Header!, mail.Buffer!, mail.Hash);
                 break;
             case SnapshotMailKind.Send:
                 _sender.Begin(mail.Client!, mail.Node, mail.Position, mail.AtLeast);
@@ -170,7 +171,7 @@ internal sealed class SnapshotWorker : IActor
     {
         using (buffer)
         {
-            if (hash is { } expected && SnapshotReadBack.FindFlaw(client.Machines!, buffer.AsSequence(), expected) is { } flaw)
+            if (hash is { } expected && SnapshotReadBack.FindFlaw(client.Machines!, buffer.AsSequence(), expected, _node.Heap) is { } flaw)
             {
                 client.OnSnapshotFlawed(header.Meta.Index, flaw);
                 return;

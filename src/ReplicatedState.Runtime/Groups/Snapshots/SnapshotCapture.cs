@@ -81,7 +81,7 @@ internal sealed class SnapshotCapture(
         if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
         _failures.ClearIfFitting(nowMs);
-        if (_lostIndex != log.Snapshot.Index && !schedule.IsDue(nowMs))
+        if (_lostIndex != log.Snapshot.Index && !_failures.WantsRetry && !schedule.IsDue(nowMs))
             return;
         if (schedule.HasRoomFor(backlog.SnapshotBytes))
             TryRequest();
@@ -126,7 +126,7 @@ internal sealed class SnapshotCapture(
         {
             BehaviorLevel = current.InEffect.Level
         };
-        loans.GiveWithMachine(new StateCapture(machine.Lend(), header, node.Clock, machines!.Manifest, IsReadBackDue));
+        loans.GiveWithMachine(new StateCapture(machine.Lend(), header, node.Clock, node.Heap, machines!.Manifest, IsReadBackDue));
         return true;
     }
 
@@ -159,7 +159,7 @@ internal sealed class SnapshotCapture(
     }
 
     /// <summary>Handles a state that couldn't be written, or couldn't be read back.</summary>
-    public void OnFlawed(ulong index, string flaw)
+    public void OnFlawed(ulong index, SnapshotFlaw flaw)
     {
         End();
         if (machine.HaltReason is null)

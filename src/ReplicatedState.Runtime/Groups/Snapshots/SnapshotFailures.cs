@@ -1,5 +1,6 @@
 using System.Globalization;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -19,16 +20,22 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     /// <summary>Until then, only an operator's order begins a snapshot.</summary>
     public long RetryAtMs { get; private set; }
 
+    /// <summary>Whether an attempt is due at <see cref="RetryAtMs"/>, however short the log is. Only that ends the trouble.</summary>
+    public bool WantsRetry => Trouble is { IsLackOfSpace: false } && node.Options.Advanced.AutoSnapshot;
+
     /// <summary>A state couldn't be written, or couldn't be read back.</summary>
-    public void OnFlawed(ulong index, string flaw, long nowMs)
+    public void OnFlawed(ulong index, SnapshotFlaw flaw, long nowMs)
     {
         long pause = Postpone(nowMs);
         _unfittingBytes = null;
+        (string cause, string remedy) = flaw == SnapshotFlaw.LackOfMemory
+            ? (flaw.Cause, "Raise the process's memory limit")
+            : ($"a restart couldn't read it: {ApplicationText.Shorten(flaw.Cause)}",
+                "Correct the type and install that binary on every node");
         Report(index, string.Create(
             CultureInfo.InvariantCulture,
-            $"keeps its log and has no snapshot behind entry {index}, "
-            + $"because a restart couldn't read it: {ApplicationText.Shorten(flaw)}. The machine goes on, and the log grows. "
-            + $"Correct the type and install that binary on every node. The next attempt comes in {pause / 60_000} min."));
+            $"keeps its log and has no snapshot behind entry {index}, because {cause}. The machine goes on, and the log grows. "
+            + $"{remedy}. The next attempt comes in {pause / 60_000} min."));
     }
 
     /// <summary>A state was larger than the free space.</summary>

@@ -131,6 +131,7 @@ internal sealed class SnapshotInstallation(
         if (!install.From.IsNone && machine.WhyUnreadable is null)
         {
             Installed++;
+            node.Heap?.OnDropped(restored.Bytes); // the old state, whose size isn't known
             node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.SnapshotInstalled, group.Name, meta.Index));
             node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From, view.NameOf(install.From));
             trust.OnStateReplaced(meta.Index);

@@ -115,6 +115,26 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
     }
 
     [SkippableFact]
+    public async Task A_state_of_half_the_heap_is_served_without_snapshots_also_after_a_restart()
+    {
+        Image image = (await images.OfSampleAsync("KeyValue"))
+            .With($"DOTNET_GCHeapHardLimit={128 << 20:x}", "CONSENSUS_STORAGE__TYPE=journal", "CONSENSUS_RAFT__SNAPSHOT_THRESHOLD=1000");
+        await using var host = new ContainerHost();
+        string volume = await host.NewVolumeAsync(image.User), value = new('x', 32 * 1024);
+        foreach (int keys in (int[])[1_000, 0])
+        {
+            Container node = await host.StartAsync("node", image, (volume, Data));
+            await node.ReadyAsync();
+            for (int key = 0; key < keys; key++)
+                await node.PostAsync("/consensus/apply", Set(key, value));
+
+            await node.Process.SaysAsync("the heap has no room");
+            await node.PostAsync("/consensus/apply", Set(0, value));
+            await node.StopAsync();
+        }
+    }
+
+    [SkippableFact]
     public async Task An_unreadable_lost_and_found_hinders_neither_backup_nor_restore_nor_recovery()
     {
         Image image = await images.OfTemplateAsync(feed);

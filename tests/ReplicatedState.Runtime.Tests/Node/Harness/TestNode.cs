@@ -37,6 +37,8 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
 
     public bool IsThreadPoolWaiting { get; set; }
 
+    public ScriptedHeap Heap { get; } = new();
+
     public CountingTransport Transport { get; private set; } = null!;
 
     public CapturedLog Log { get; } = new();
@@ -69,6 +71,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
                 Entropy = new SeededRandom((Seed << 16) + ((ulong)Name[^1] << 8) + _starts++),
                 Loggers = Log,
                 IsThreadPoolWaiting = () => IsThreadPoolWaiting,
+                Heap = Heap,
             },
             Machines);
         Running.Start();

@@ -1,0 +1,9 @@
+namespace ReplicatedState.Runtime.Snapshots;
+
+/// <summary>Why a state couldn't be encoded, or read back.</summary>
+/// <param name="Cause">The reason, which may quote an exception of the application.</param>
+internal sealed record SnapshotFlaw(string Cause)
+{
+    /// <summary>The state itself may be sound.</summary>
+    public static SnapshotFlaw LackOfMemory { get; } = new("the heap has no room to encode the state and to read it into a second machine");
+}
