@@ -50,12 +50,12 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
                 try
                 {
                     using INode connection = Connect(node, step with { Protocol = Protocol.Unary });
-                    if (await connection.IsLeaderAsync())
+                    if (await connection.IsLeaderAsync().WaitAsync(TimeSpan.FromSeconds(5)))
                         return node;
                 }
-                catch (Exception e) when (e is RpcException or SocketException)
+                catch (Exception e) when (e is RpcException or SocketException or TimeoutException)
                 {
-                    // The node is still starting.
+                    // The node is still starting, or hangs.
                 }
             }
         }
