@@ -63,12 +63,14 @@ internal sealed class OperatorRequests(
     {
         if (_trials.Count == 0)
             return false;
-        if (!machine.IsFilled || machine.HaltReason is not null)
+        if (machine.HaltReason is not null)
         {
             EndTrials(null);
             return false;
         }
 
+        if (!machine.IsFilled)
+            return false; // the trial waits for the snapshot that is being read
         loans.GiveWithMachine(new MigrationTrial(machine.Lend(), _trials[0].Version, heap));
         return true;
     }

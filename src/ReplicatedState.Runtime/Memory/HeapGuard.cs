@@ -42,6 +42,9 @@ internal sealed class HeapGuard(IHeap heap)
             heap.Collect();
     }
 
+    /// <inheritdoc cref="IHeap.Collect"/>
+    public void Collect() => heap.Collect();
+
     /// <summary>Begins a scope in which this thread makes a copy and drops it. Its end calls <see cref="OnDropped"/>.</summary>
     /// <param name="heldBytes">What was allocated before, and is dropped with it.</param>
     public IDisposable BeginCopy(long heldBytes = 0) => new CopyScope(this, heap, heap.AllocatedByThread - heldBytes);

@@ -208,4 +208,11 @@ internal sealed partial class NodeLog(ILogger logger)
         "Group {GroupName} has as many {What} as it may keep, and refuses new ones until old ones expire. "
             + "This warning is logged at most once a minute")]
     public partial void HistoryFull(string groupName, string what);
+
+    [LoggerMessage(
+        53,
+        LogLevel.Warning,
+        "Group {Group} ({GroupName}): the heap has no room for the leader's snapshot at {Index} beside the old state. "
+            + "The node drops the old state, and answers no queries of the group until it has read the snapshot")]
+    public partial void DropsOldState(GroupId group, string groupName, ulong index);
 }

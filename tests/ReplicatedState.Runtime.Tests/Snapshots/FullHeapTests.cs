@@ -14,6 +14,7 @@ public sealed class FullHeapTests
     private const int Full = 95;
     private const int StateBytes = 200_000;
     private const string Remedy = "Raise the process's memory limit.";
+    private const string Dropped = "drops the old state";
 
     [Theory]
     [InlineData(false)]
@@ -94,6 +95,57 @@ public sealed class FullHeapTests
         Assert.Equal(collections, node.Heap.Collections);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_without_room_for_two_states_drops_its_old_one(bool crashes)
+    {
+        TestCluster cluster = WithFollowerBehindSnapshot(out TestNode follower);
+        follower.Heap.LivePercent = Full;
+        follower.Actors.Hold(name => name == "apply 1" && follower.Log.Count(Dropped) > 0);
+        cluster.RunUntil(() => follower.Log.Count(Dropped) > 0);
+
+        TestCall local = follower.Query(Tally.TotalOf("k"), ReadConsistency.Local);
+        TestCall add = cluster.Run(Tally.Add("k", 1));
+        cluster.RunUntil(() => local.IsComplete && follower.Group()!.Commit >= add.Index);
+        Assert.Equal((ReplyStatus.NoLeader, false), (local.Status, follower.Group()!.HasCaughtUp));
+        if (crashes)
+        {
+            follower.Kill();
+            follower.Start();
+        }
+
+        follower.Actors.Release();
+        cluster.AssertReplicasBecomeEqual();
+        Assert.Equal((1, crashes ? 0 : 1), (follower.Log.Count(Dropped), follower.Group()!.SnapshotsInstalled));
+    }
+
+    [Fact]
+    public void The_old_state_stays_until_the_snapshot_is_on_record()
+    {
+        TestCluster cluster = WithFollowerBehindSnapshot(out TestNode follower);
+        follower.Heap.LivePercent = Full;
+        follower.Actors.Hold(static name => name == "storage");
+        cluster.RunUntil(() => follower.Heap.Collections > 0);
+        cluster.RunFor(100);
+
+        Assert.Equal(1, follower.Query(Tally.TotalOf("k"), ReadConsistency.Local).Number);
+        follower.Actors.Release();
+        cluster.AssertReplicasBecomeEqual();
+        Assert.Equal(1, follower.Log.Count(Dropped));
+    }
+
+    [Fact]
+    public void A_follower_with_room_for_two_states_keeps_its_old_one_while_it_reads()
+    {
+        TestCluster cluster = WithFollowerBehindSnapshot(out TestNode follower);
+        follower.Heap.GarbagePercent = Full;
+
+        cluster.AssertReplicasBecomeEqual();
+
+        Assert.Equal((0, 1), (follower.Log.Count(Dropped), follower.Group()!.SnapshotsInstalled));
+    }
+
     [Fact]
     public void The_trial_of_a_migration_fails_without_memory()
     {
@@ -119,6 +171,20 @@ public sealed class FullHeapTests
         heap.LivePercent = Full;
 
         Assert.Throws<InsufficientMemoryException>(() => watched.ToArray());
+    }
+
+    private static TestCluster WithFollowerBehindSnapshot(out TestNode follower)
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        cluster.Run(Tally.Add("k", 1));
+        cluster.AssertReplicasBecomeEqual();
+        follower = cluster.Nodes.First(node => !node.Leads() && !node.Leads("system"));
+        cluster.Network.Isolate(follower.Address, cluster.Nodes.Except([follower]).Select(node => node.Address));
+        Fill(cluster);
+        cluster.RunFor(10_000);
+        cluster.Snapshot(cluster.Leader);
+        cluster.Network.Heal();
+        return cluster;
     }
 
     private static void Fill(TestCluster cluster)

@@ -103,6 +103,13 @@ internal sealed partial class GroupMachineSlot
         _seen = new MachinePosition { Applied = applied };
     }
 
+    /// <summary>Gives up the state to make room for the next <see cref="Fill"/>. Its position stays known.</summary>
+    public void Drop()
+    {
+        _seen = MachinePosition.Of(Owned.Machine);
+        Replace(null);
+    }
+
     /// <summary>Records why there is no state, until a snapshot brings one.</summary>
     public void LoseState(string why, ulong applied)
     {

@@ -44,7 +44,7 @@ internal sealed class SnapshotInstallation(
     public ulong? Reading => _install?.Meta.Index;
 
     /// <summary>Reads the state that the disk has from an earlier run.</summary>
-    public void Open(SnapshotMeta snapshot) => Begin(new Install(RaftId.None, snapshot) { IsDurable = true }, received: null);
+    public void Open(SnapshotMeta snapshot) => Begin(new Install(RaftId.None, snapshot) { IsDurable = true });
 
     /// <summary>Asks for a snapshot, because the disk has none, and this binary has dropped the version that the log begins with.</summary>
     public void OpenWithoutState()
@@ -66,7 +66,7 @@ internal sealed class SnapshotInstallation(
         if (_install is not null)
             return;
         if (core.OnSnapshotReceived(received.From, received.File.Header.Meta))
-            Begin(new Install(received.From, received.File.Header.Meta), received.File);
+            Begin(new Install(received.From, received.File.Header.Meta) { File = received.File });
         else
             TryReinstall(received);
     }
@@ -107,11 +107,18 @@ internal sealed class SnapshotInstallation(
 
     /// <summary>
     /// Replaces the state as soon as the log that belongs to it is durable (P9), the new state has been read, and the old one isn't lent.
+    /// True if the state was replaced or dropped.
     /// </summary>
     public bool TryFinish()
     {
         if (_install is not { IsDurable: true, Restored: { } restored } install || machine.IsLent)
             return false;
+        if (restored.LacksRoom)
+        {
+            ReadWithoutOldState(install);
+            return true;
+        }
+
         _install = null;
         apply.IsSuspended = false;
         SnapshotMeta meta = install.Meta;
@@ -151,12 +158,27 @@ internal sealed class SnapshotInstallation(
         return machine.WhyUnreadable is not null ? _readableFrom : trust.WantedSnapshot(log.Snapshot.Index);
     }
 
-    private void Begin(Install install, StoredSnapshot? received)
+    private void Begin(Install install)
     {
         _install = install;
         apply.IsSuspended = true;
-        loans.Give(new SnapshotRestore(
-            store, group.Id, machines, install.Meta, received, hasWholeLog: install.From.IsNone && log.Base.Index == 0));
+        bool hasWholeLog = install.From.IsNone && log.Base.Index == 0;
+        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, hasWholeLog)
+        {
+            Guard = machine.IsFilled && group.Id != GroupId.System ? node.Heap : null,
+        });
+    }
+
+    /// <summary>The snapshot is on record, so the replica goes on as after a restart: it votes and stores, and has no state yet.</summary>
+    private void ReadWithoutOldState(Install install)
+    {
+        install.Restored = null;
+        machine.Drop();
+        node.Log.DropsOldState(group.Id, group.Name, install.Meta.Index);
+        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, hasWholeLog: false)
+        {
+            Collector = node.Heap,
+        });
     }
 
     /// <summary>
@@ -174,7 +196,7 @@ internal sealed class SnapshotInstallation(
         bool isOnRecord = meta.Index == log.Snapshot.Index;
         if (!isOnRecord)
             storage.RecordSnapshot(meta);
-        Begin(new Install(received.From, meta) { IsReinstall = true, IsDurable = isOnRecord }, received.File);
+        Begin(new Install(received.From, meta) { File = received.File, IsReinstall = true, IsDurable = isOnRecord });
     }
 
     private void OnUnreadable(SnapshotMeta meta, SnapshotRestore restored)
@@ -208,6 +230,9 @@ internal sealed class SnapshotInstallation(
         public RaftId From { get; } = from;
 
         public SnapshotMeta Meta { get; } = meta;
+
+        /// <summary>Its file, if it was just received and checked.</summary>
+        public StoredSnapshot? File { get; init; }
 
         /// <summary>True if only the state is replaced, because the log holds everything above it.</summary>
         public bool IsReinstall { get; init; }

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -17,6 +18,15 @@ internal sealed class SnapshotRestore(
     SnapshotStore files, GroupId group, MachineSource? machines, SnapshotMeta meta, StoredSnapshot? received, bool hasWholeLog)
     : MachineTask
 {
+    /// <summary>Set while the old state is still in the heap: ends the attempt before the heap is full.</summary>
+    public HeapGuard? Guard { get; init; }
+
+    /// <summary>Set if the old state was dropped for this attempt: frees it first.</summary>
+    public HeapGuard? Collector { get; init; }
+
+    /// <summary>Whether the <see cref="Guard"/> has ended the attempt. That says nothing about the snapshot.</summary>
+    public bool LacksRoom { get; private set; }
+
     /// <summary>The snapshot's size.</summary>
     public long Bytes { get; private set; }
 
@@ -37,6 +47,7 @@ internal sealed class SnapshotRestore(
     /// <exception cref="InvalidSnapshotException">The system group's snapshot is damaged: without it the node knows no members.</exception>
     public override void Run()
     {
+        Collector?.Collect();
         try
         {
             IsDamaged = true;
@@ -45,6 +56,10 @@ internal sealed class SnapshotRestore(
             Bytes = file.SizeBytes;
             if (machines is not null)
                 Machine = Read(machines.New(), file);
+        }
+        catch (Exception error) when (Guard is not null && HeapGuard.Explains(error))
+        {
+            (LacksRoom, IsDamaged) = (true, false);
         }
         catch (InvalidSnapshotException unreadable) when (group != GroupId.System)
         {
@@ -69,7 +84,7 @@ internal sealed class SnapshotRestore(
     private GroupMachine Read(GroupMachine machine, StoredSnapshot file)
     {
         using (SnapshotContent content = files.OpenContent(file))
-            machine.ReadSnapshot(content.Bytes);
+            machine.ReadSnapshot(Guard?.Watch(content.Bytes) ?? content.Bytes);
         Invariant.Holds(machine.AppliedIndex == meta.Index, "a snapshot holds the state of the index that it names");
         return machine;
     }
