@@ -80,6 +80,7 @@ internal sealed class GroupParts
             Machine,
             versions,
             space,
+            Reports,
             services.Memory,
             new CommandLimit(node, services.Handshake.Heard),
             Payloads,
@@ -140,7 +141,7 @@ internal sealed class GroupParts
             services.Snapshots,
             Storage);
 
-        Time = new LogTime(node, group, view, Core, Machine, space, Proposals);
+        Time = new LogTime(node, group, view, Core, Machine, space, Reports, Proposals);
         Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, services.Peers, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);

@@ -17,6 +17,7 @@ internal sealed partial class GroupReplica
 {
     private readonly GroupServices _services;
     private readonly RaftCore _core;
+    private readonly LowSpaceFilter _lowSpace;
     private readonly Effects _effects = new();
 
     /// <summary>Creates the replica. <see cref="GroupOpening"/> gives it its state.</summary>
@@ -28,6 +29,7 @@ internal sealed partial class GroupReplica
         Mail = new GroupMail(this);
         Parts = new GroupParts(services, shard, group, log, boot, Mail, Publish);
         _core = Parts.Core;
+        _lowSpace = new LowSpaceFilter(_core);
     }
 
     /// <summary>The group's id.</summary>
@@ -65,9 +67,8 @@ internal sealed partial class GroupReplica
     {
         Parts.Quiescence.OnMessage(message, _core.Clock.MonotonicMs);
 
-        // If the disk is nearly full, entries from the leader are dropped, while votes and heartbeats continue (storage rule 5). The
-        // leader report says why.
-        if (_services.Space.IsLow && !message.Entries.IsEmpty)
+        // The leader report says why.
+        if (_services.Space.IsLow && _lowSpace.Drops(message))
             return;
         // If another group on this disk has lost entries, this one may have too, so it neither votes nor acknowledges. Heartbeats continue,
         // so that each leader detects the loss in its own group.

@@ -22,6 +22,7 @@ internal sealed class SnapshotReception(
 {
     private readonly List<Incoming> _incoming = [];
     private readonly Dictionary<GroupId, (RaftId From, ulong Transfer)> _delivered = [];
+    private readonly Dictionary<GroupId, LogPosition> _tooLarge = [];
 
     /// <summary>Handles an offer or a chunk.</summary>
     public void OnMessage(RaftId from, in SnapshotMessage message)
@@ -103,16 +104,21 @@ internal sealed class SnapshotReception(
         if (MissingBytes(receiver) + awaited > space.FreeBytes - space.LowBytes)
         {
             receiver.Dispose();
-            Answer(
-                from,
-                offer,
-                SnapshotMessageKind.Refused,
-                0,
-                $"Node {node.Options.Name} has too little space for a snapshot of {offer.Bytes} bytes: make room.");
+            RefuseTooLarge(from, offer);
             return;
         }
 
         Begin(client, from, offer, receiver);
+    }
+
+    private void RefuseTooLarge(RaftId from, in SnapshotMessage offer)
+    {
+        string reason = $"Node {node.Options.Name} has too little space for a snapshot of {offer.Bytes} bytes, "
+            + $"beside the {space.LowBytes} that must stay free (storage.low_space): make room.";
+        if (_tooLarge.GetValueOrDefault(offer.Group) != offer.Position)
+            log.Trouble(offer.Group, from, reason);
+        _tooLarge[offer.Group] = offer.Position;
+        Answer(from, offer, SnapshotMessageKind.Refused, 0, reason);
     }
 
     private static long MissingBytes(SnapshotReceiver receiver) => receiver.SizeBytes - receiver.ReceivedBytes;

@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Node;
@@ -218,6 +219,45 @@ public sealed class SpaceTests
     }
 
     [Fact]
+    public void Where_no_voter_has_space_a_new_leader_answers_linearizable_queries()
+    {
+        TestCluster cluster = FormedWithMark(3);
+        cluster.Run(Tally.Add("a", 7));
+        cluster.AssertReplicasBecomeEqual();
+        cluster.Nodes.ForEach(node => node.Space.Free = 999);
+        cluster.RunUntil(() => cluster.Nodes.All(node => node.Running!.Status.IsSpaceLow));
+
+        cluster.Leader.Kill();
+        cluster.RunUntil(() => cluster.HasOneLeader);
+        TestCall read = cluster.Leader.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => read.IsComplete);
+
+        Assert.Equal((ReplyStatus.Ok, 7), (read.Status, read.Number));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leader_refuses_commands_that_no_majority_has_space_for(bool isOtherDown)
+    {
+        TestCluster cluster = FormedWithMark(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(node => !node.Leads())];
+        Array.ForEach(followers, node => node.Space.Free = 999);
+        if (isOtherDown)
+            followers[1].Kill();
+        cluster.RunFor(5000);
+
+        TestCall refused = cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => refused.IsComplete);
+
+        Assert.Equal(ReplyStatus.Overloaded, refused.Status);
+        Assert.Contains("takes no writes", refused.Message, StringComparison.Ordinal);
+        followers[0].Space.Free = 20_000;
+        cluster.RunFor(2000);
+        Assert.Equal(5, cluster.Run(Tally.Add("a", 5)).Number);
+    }
+
+    [Fact]
     public void On_a_nearly_full_disk_a_snapshot_is_taken_where_it_frees_space()
     {
         TestCluster cluster = FormedWithMark(1, TestCluster.Raft with { SnapshotThreshold = 0, TrailingLogs = 0 });
@@ -244,6 +284,31 @@ public sealed class SpaceTests
             node.Space.Free = 999;
 
         cluster.RunUntil(() => cluster.Nodes.All(node => node.Group()!.FirstIndex > node.Group()!.SnapshotIndex));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_without_space_is_sent_the_same_entries_once_in_ten_seconds(bool changesLeader)
+    {
+        const int CommandBytes = 200_000;
+        TestCluster cluster = FormedWithMark(3);
+        TestNode full = cluster.Nodes.First(node => !node.Leads());
+        TestNode other = cluster.Nodes.Last(node => !node.Leads());
+        full.Space.Free = 999;
+        cluster.RunUntil(() => full.Running!.Status.IsSpaceLow);
+        cluster.Run(Tally.Add(new string('a', CommandBytes), 1));
+        if (changesLeader)
+            cluster.Leader.Carry(GroupOperationKind.TransferLeadership, other.Name);
+        cluster.RunFor(2000);
+        long before = cluster.Leader.Transport.Bytes;
+
+        cluster.RunFor(10_000);
+
+        Assert.Equal(changesLeader, other.Leads());
+        Assert.InRange(cluster.Leader.Transport.Bytes - before, 1, 2 * CommandBytes);
+        full.Space.Free = 20_000;
+        cluster.AssertReplicasBecomeEqual();
     }
 
     [Fact]

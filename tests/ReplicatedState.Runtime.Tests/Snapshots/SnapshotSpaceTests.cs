@@ -118,7 +118,7 @@ public sealed class SnapshotSpaceTests
         straggler.Start();
         cluster.RunUntil(() => Machines.All(machine => straggler.Group(machine)?.SnapshotsInstalled > 0), withinMs: 60_000);
 
-        Assert.Equal(1, cluster.Nodes.Sum(static node => node.Log.Count("too little space for a snapshot")));
+        Assert.Equal(1, cluster.Nodes.Except([straggler]).Sum(static node => node.Log.Count("too little space for a snapshot")));
     }
 
     [Fact]

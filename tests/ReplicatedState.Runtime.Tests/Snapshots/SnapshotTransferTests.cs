@@ -369,7 +369,7 @@ public sealed class SnapshotTransferTests
         straggler.Start();
         cluster.RunFor(20_000);
         Assert.InRange(observer.Count(SnapshotMessageKind.Refused), 3, 5);
-        Assert.Equal(1, cluster.Leader.Log.Count("too little space for a snapshot"));
+        Assert.All([cluster.Leader, straggler], node => Assert.Equal(1, node.Log.Count("too little space for a snapshot")));
         Assert.Equal(0, ChunksOf(observer));
         straggler.Space.Free = 20_000_000;
         CatchUp(cluster, straggler);

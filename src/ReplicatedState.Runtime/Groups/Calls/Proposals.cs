@@ -20,6 +20,7 @@ internal sealed class Proposals(
     GroupMachineSlot machine,
     GroupVersions versions,
     DiskSpace space,
+    MemberReports reports,
     MemoryBudget memory,
     CommandLimit limit,
     PayloadWriter payloads,
@@ -73,7 +74,7 @@ internal sealed class Proposals(
             return;
         }
 
-        if (leads && (space.Refusal ?? memory.Refusal) is { } lack)
+        if (leads && (space.Refusal ?? reports.WhyNothingCommits ?? memory.Refusal) is { } lack)
         {
             Refuse(ReplyStatus.Overloaded, lack);
             return;

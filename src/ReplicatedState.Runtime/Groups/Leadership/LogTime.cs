@@ -11,7 +11,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// is wrong.
 /// </summary>
 internal sealed class LogTime(
-    NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupMachineSlot machine, DiskSpace space, Proposals proposals)
+    NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupMachineSlot machine, DiskSpace space,
+    MemberReports reports, Proposals proposals)
 {
     /// <summary>
     /// The shortest interval between ticks for expiring sessions, however many expire. Ticks for timers wait only for the previous entry.
@@ -72,7 +73,8 @@ internal sealed class LogTime(
     /// </summary>
     private void ProposeTickIfDue(ulong lastIndex, long nowMs)
     {
-        if (space.IsLow || machine.HaltReason is not null || machine.Applied != lastIndex || !machine.IsFilled)
+        if (space.IsLow || reports.WhyNothingCommits is not null
+            || machine.HaltReason is not null || machine.Applied != lastIndex || !machine.IsFilled)
             return;
         if (_clocks.MedianMs is not { } logTimeMs)
             return;

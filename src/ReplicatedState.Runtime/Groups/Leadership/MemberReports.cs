@@ -13,6 +13,9 @@ internal sealed class MemberReports(long freshMs)
     private readonly Dictionary<RaftId, (ReplicaReport Report, long AtMs)> _reports = [];
     private readonly Dictionary<RaftId, long> _seenAtMs = [];
 
+    /// <summary>The refusal of a voter without space, if the other voters that are up are no majority; otherwise null.</summary>
+    public string? WhyNothingCommits { get; private set; }
+
     /// <summary>Records a member's report.</summary>
     public void Take(RaftId from, in ReplicaReport report, long nowMs)
     {
@@ -26,6 +29,7 @@ internal sealed class MemberReports(long freshMs)
     {
         _reports.Clear();
         _seenAtMs.Clear();
+        WhyNothingCommits = null;
     }
 
     /// <summary>
@@ -41,6 +45,8 @@ internal sealed class MemberReports(long freshMs)
             if (core.ProgressOf(member) is { RecentlyActive: true })
                 _seenAtMs[member] = nowMs;
         }
+
+        WhyNothingCommits = FindLackOfSpace(core.Status, nowMs);
     }
 
     /// <summary>Records a sign of life that didn't pass the core.</summary>
@@ -85,6 +91,21 @@ internal sealed class MemberReports(long freshMs)
 
     /// <summary>Why a member takes no entries or no leadership; null if it takes both, as far as known.</summary>
     public string? RefusalOf(RaftId member, long nowMs) => FreshOf(member, nowMs) is { Refusal.Length: > 0 } report ? report.Refusal : null;
+
+    private string? FindLackOfSpace(in CoreStatus status, long nowMs)
+    {
+        string? lack = null;
+        int storing = 0;
+        foreach (RaftId voter in status.Configuration.Voters)
+        {
+            if (RefusalOf(voter, nowMs) is { } refusal and not (Succession.Drained or Succession.Stopping))
+                lack ??= refusal;
+            else if (voter == status.Leader || IsAround(voter, nowMs))
+                storing++;
+        }
+
+        return storing > status.Configuration.Voters.Length / 2 ? null : lack;
+    }
 
     private ReplicaReport? FreshOf(RaftId member, long nowMs) =>
         _reports.TryGetValue(member, out (ReplicaReport Report, long AtMs) heard) && nowMs - heard.AtMs < freshMs ? heard.Report : null;
