@@ -26,7 +26,9 @@ internal sealed class LiveRows
     /// <summary>An estimate, like all sizes here: each row counts with the average of its log.</summary>
     public long Bytes => _bySlot[^1].BytesBefore + _bySlot[^1].Bytes;
 
-    public Log LogOf(long key) => _bySlot[LogKey.SlotOf(key)];
+    /// <summary>A merge takes its segments later, on its own thread. A group that is new by then counts as empty.</summary>
+    public Log LogOf(long key) =>
+        LogKey.SlotOf(key) < _bySlot.Count ? _bySlot[LogKey.SlotOf(key)] : new Log(Count, Count, FirstIndex: 0, RowBytes: 0, Bytes);
 
     /// <summary>The rows before the key of an entry, which needn't be live itself.</summary>
     public long CountBefore(long key)

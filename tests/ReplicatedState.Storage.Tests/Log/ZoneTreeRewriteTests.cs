@@ -1,3 +1,5 @@
+using ReplicatedState.Storage.ZoneTree;
+
 namespace ReplicatedState.Storage.Tests.Log;
 
 /// <summary>What merges cost in written bytes, files and space. An entry of 1 000 bytes stands for a command of a megabyte.</summary>
@@ -7,6 +9,10 @@ public sealed class ZoneTreeRewriteTests : IDisposable
     private readonly MergedLogs _logs = new();
 
     public void Dispose() => _logs.Dispose();
+
+    [Fact]
+    public void Entries_of_a_group_that_is_newer_than_the_plan_of_a_merge_come_last() =>
+        Assert.Equal(3, new LiveRows(ownRows: 3, logs: []).CountBefore(LogKey.Entry(slot: 1, index: 7)));
 
     [Theory]
     [InlineData(20, 1, 1, 20)]
