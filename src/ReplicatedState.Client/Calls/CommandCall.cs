@@ -19,6 +19,9 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private string? _caller;
     private DateTimeOffset _keyUsedAt;
     private int _room;
+    private int? _resultBytes;
+    private bool _hasTurn;
+    private bool _wasQueued;
     private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
@@ -49,8 +52,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>
     public void Finish()
     {
-        route.Sessions.Return(_slot);
-        _slot = default;
+        route.Sessions.Return(_slot, _resultBytes);
+        (_slot, _resultBytes, _wasQueued) = (default, null, false);
         ReturnRoom();
         _request = null;
         _key = default;
@@ -59,6 +62,9 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
+        // A command with a slot never waits for a turn, because those that have one may wait for it.
+        if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = route.Turns.TryTake(1)))
+            return TakeTurnAsync(cancellationToken);
         if (_room == 0 && _request!.Written.Length > CommandWindow.SmallBytesMax)
             return TakeRoomAsync(_request.Written.Length, cancellationToken);
 
@@ -123,6 +129,8 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         MayHaveExecuted = false;
         route.Sessions.Return(_slot);
         _slot = default;
+        if (isFull)
+            ReturnRoom(); // the results that have filled the session have lowered the number of turns
         return RetryAtOnce();
     }
 
@@ -134,6 +142,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);
+        _resultBytes = reply.Body.Bytes.Length;
         route.Reader.MoveTo(endpoint);
         route.LeaderWait.End();
     }
@@ -146,23 +155,50 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
                 $"The command has waited too long behind {CommandWindow.Bytes >> 20} MiB of this client's other commands. "
                 + "Send fewer large commands at once, or raise CallTimeout.");
         _room = bytes;
-        if (Environment.Retries.IsClosed)
-            throw new ClusterUnreachableException("The client was disposed while the command waited behind others.");
-        await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        await PrepareAfterWaitAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    private async ValueTask TakeTurnAsync(CancellationToken cancellationToken)
+    {
+        ReturnRoom(); // commands with a turn may wait for it
+        _wasQueued = true;
+        _hasTurn = await route.Turns.TryTakeAsync(1, Max(Remaining * 0.75, TimeSpan.Zero), cancellationToken).ConfigureAwait(false);
+        if (!_hasTurn)
+            throw new OverloadedException(
+                "The command has waited too long behind this client's unanswered commands. "
+                + "If the cluster is healthy, send fewer at once, let them return less, or raise CallTimeout.");
+        await PrepareAfterWaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private ValueTask PrepareAfterWaitAsync(CancellationToken cancellationToken) => Environment.Retries.IsClosed
+        ? throw new ClusterUnreachableException("The client was disposed while the command waited behind others.")
+        : PrepareAsync(cancellationToken);
 
     private void ReturnRoom()
     {
         if (_room > 0)
             route.Window.Return(_room);
-        _room = 0;
+        if (_hasTurn)
+            route.Turns.Return(1);
+        (_room, _hasTurn) = (0, false);
     }
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken)
     {
-        _slot = await route.Sessions.TakeAsync(cancellationToken).ConfigureAwait(false);
+        // The opening of a session is shared, and has a lifetime of its own. A command that was queued has less left.
+        using CancellationTokenSource? limit = _wasQueued ? new(Max(Remaining, TimeSpan.Zero), Environment.Options.TimeProvider) : null;
+        using CancellationTokenSource? either =
+            limit is null ? null : CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        try
+        {
+            _slot = await route.Sessions.TakeAsync(either?.Token ?? cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (limit is not null)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw Expire();
+        }
 
-        // The opening of a session is shared, and has a lifetime of its own.
         if (Remaining <= TimeSpan.Zero)
             throw Expire();
     }

@@ -1,37 +1,45 @@
 namespace ReplicatedState.Client.Calls;
 
-/// <summary>Limits the bytes of the large commands that are under way to one group. Further ones wait. Safe for concurrent use.</summary>
+/// <summary>Limits the commands that are under way to one group, in bytes or in number. Further ones wait. Any thread.</summary>
 /// <remarks>
-/// A leader refuses what exceeds its backlog, but only after it has received it. Retries of large commands would then take the processor
-/// and the network from those that were accepted.
+/// A leader refuses what exceeds its backlog, but only after it has received it. Retries would then take the processor and the network
+/// from the commands that were accepted.
 /// </remarks>
-internal sealed class CommandWindow(TimeProvider time)
+internal sealed class CommandWindow(TimeProvider time, Func<int> limit)
 {
-    /// <summary>Smaller commands pass uncounted. Their number is limited, and a retry costs little.</summary>
+    /// <summary>The bytes of smaller commands aren't counted. Their number is limited, and a retry costs little.</summary>
     public const int SmallBytesMax = 8 * 1024;
 
     /// <summary>A quarter of a leader's usual backlog. The last command may exceed it, so that one of any size passes.</summary>
     public const int Bytes = 16 * 1024 * 1024;
 
     private readonly Lock _gate = new();
-    private readonly LinkedList<(int Bytes, RetryWait Wait)> _waiting = [];
+    private readonly LinkedList<(int Size, RetryWait Wait)> _waiting = [];
     private long _taken;
+
+    /// <summary>Takes room if there is some, and no command waits for it.</summary>
+    public bool TryTake(int size)
+    {
+        lock (_gate)
+        {
+            if (_waiting.Count > 0 || _taken >= limit())
+                return false;
+            _taken += size;
+            return true;
+        }
+    }
 
     /// <summary>Takes room for a command, after those that came earlier. False if there was none in time.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled, and no room was taken.</exception>
-    public async ValueTask<bool> TryTakeAsync(int bytes, TimeSpan timeout, CancellationToken cancellationToken)
+    public async ValueTask<bool> TryTakeAsync(int size, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        LinkedListNode<(int Bytes, RetryWait Wait)> place;
+        LinkedListNode<(int Size, RetryWait Wait)> place;
         Task turn;
         lock (_gate)
         {
-            if (_taken < Bytes)
-            {
-                _taken += bytes;
+            if (TryTake(size))
                 return true;
-            }
-
-            place = _waiting.AddLast((bytes, new RetryWait(time)));
+            place = _waiting.AddLast((size, new RetryWait(time)));
             turn = place.Value.Wait.WaitAsync(timeout, cancellationToken);
         }
 
@@ -47,21 +55,21 @@ internal sealed class CommandWindow(TimeProvider time)
         if (!cancellationToken.IsCancellationRequested)
             return hasRoom;
         if (hasRoom)
-            Return(bytes);
+            Return(size);
         throw new OperationCanceledException(cancellationToken);
     }
 
     /// <summary>Returns the room of a command that has ended, and passes it on.</summary>
-    public void Return(int bytes)
+    public void Return(int size)
     {
         List<RetryWait>? admitted = null;
         lock (_gate)
         {
-            _taken -= bytes;
-            while (_taken < Bytes && _waiting.First is { Value: var next })
+            _taken -= size;
+            while (_waiting.First is { Value: var next } && _taken < limit())
             {
                 _waiting.RemoveFirst();
-                _taken += next.Bytes;
+                _taken += next.Size;
                 (admitted ??= []).Add(next.Wait);
             }
         }

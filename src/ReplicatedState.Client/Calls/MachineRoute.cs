@@ -16,10 +16,11 @@ internal sealed class MachineRoute
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
-        Window = new CommandWindow(environment.Options.TimeProvider);
+        Window = new CommandWindow(environment.Options.TimeProvider, static () => CommandWindow.Bytes);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None));
+        Turns = new CommandWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
         SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
@@ -53,6 +54,9 @@ internal sealed class MachineRoute
 
     /// <summary>The room for large commands.</summary>
     public CommandWindow Window { get; }
+
+    /// <summary>Limits the number of commands to the capacity of the sessions.</summary>
+    public CommandWindow Turns { get; }
 
     /// <summary>The sessions with the group.</summary>
     public SessionPool Sessions { get; }
@@ -122,7 +126,11 @@ internal sealed class MachineRoute
         var call = new SessionCall(_environment, this, ClientCallKind.OpenSession, session: 0);
         AttemptOutcome outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
         if (outcome.RetryAfter is not null)
+        {
+            Sessions.OnOpeningFailed();
             outcome = await _environment.Retries.ContinueAsync(call, outcome, CancellationToken.None).ConfigureAwait(false);
+        }
+
         outcome.Reply.Body.Dispose();
         return outcome.Error is { } error ? throw error : outcome.Reply.Index;
     }

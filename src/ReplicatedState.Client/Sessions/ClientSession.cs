@@ -40,13 +40,13 @@ internal sealed class ClientSession(ulong id)
     /// <summary>True if no call uses the session.</summary>
     public bool IsIdle => _acknowledgedUpTo == _last;
 
-    /// <summary>False if the session is retired or its window is full.</summary>
-    public bool HasRoom => !IsRetired && _last - _acknowledgedUpTo < Window;
+    /// <summary>False if the session is retired, or a window of at most <see cref="Window"/> sequence numbers is full.</summary>
+    public bool HasRoom(int window) => !IsRetired && _last - _acknowledgedUpTo < (ulong)window;
 
     /// <summary>Assigns the next sequence number, if the session has room.</summary>
-    public bool TryTake(out ulong sequence)
+    public bool TryTake(out ulong sequence, int window = Window)
     {
-        if (!HasRoom)
+        if (!HasRoom(window))
         {
             sequence = 0;
             return false;

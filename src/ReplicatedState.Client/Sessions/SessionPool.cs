@@ -12,9 +12,27 @@ namespace ReplicatedState.Client.Sessions;
 internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
 {
     private const int SessionsMax = 64;
+
+    /// <summary>Each session's last results stay in the group's state until it expires, so large results get only a few.</summary>
+    private const int BusySessions = 4;
+
+    /// <summary>A node refuses calls beyond 8192 on a stream. This leaves some to queries.</summary>
+    private const int CommandsMax = 8000;
+
+    private readonly ResultSizes _results = new();
     private readonly Lock _gate = new();
     private readonly List<ClientSession> _sessions = [];
     private Task? _opening;
+
+    /// <summary>Ends with the first attempt of the opening. A command that could do without the new session waits no longer.</summary>
+    private TaskCompletionSource? _firstAttempt;
+    private bool _hasOpeningFailed;
+
+    /// <summary>How many commands can be under way without being refused. Any thread.</summary>
+    public int Capacity => Math.Min(CommandsMax, BusySessions * _results.Fitting);
+
+    /// <summary>Windows are narrow only while further sessions can be had. In a failover they would hold up all commands.</summary>
+    private int Window => _sessions.Count < SessionsMax / 4 && !_hasOpeningFailed ? _results.Fitting : ClientSession.Window;
 
     /// <summary>Takes a slot. Returns false if no session has room.</summary>
     public bool TryTake(out SessionSlot slot)
@@ -23,7 +41,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
         {
             foreach (ClientSession session in _sessions)
             {
-                if (!session.TryTake(out ulong sequence))
+                if (!session.TryTake(out ulong sequence, Window))
                     continue;
                 slot = new SessionSlot(session, sequence);
                 return true;
@@ -53,13 +71,15 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
         }
     }
 
-    /// <summary>Returns the slot of a call that has ended.</summary>
-    public void Return(SessionSlot slot)
+    /// <summary>Returns the slot of a call that has ended, with the size of its result if it has got one.</summary>
+    public void Return(SessionSlot slot, int? resultBytes = null)
     {
         if (slot.Session is not { } session)
             return;
         lock (_gate)
         {
+            if (resultBytes is { } bytes)
+                _results.Add(bytes);
             session.Finish(slot.Sequence);
             if (!session.IsRetired || !session.IsIdle || !_sessions.Remove(session) || !session.WasFull)
                 return;
@@ -81,11 +101,25 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
         }
     }
 
+    /// <summary>An attempt to open a session has failed.</summary>
+    public void OnOpeningFailed()
+    {
+        TaskCompletionSource? attempt;
+        lock (_gate)
+            (attempt, _hasOpeningFailed) = (_firstAttempt, true);
+        attempt?.TrySetResult();
+    }
+
     /// <summary>Excludes a session from further calls, after the group refused it.</summary>
     public void Retire(ClientSession session, bool isFull)
     {
         lock (_gate)
+        {
+            // Commands take the first session with room. If that has expired, so have the idle ones, and each would cost a retry.
+            if (!isFull && !session.IsRetired)
+                _sessions.RemoveAll(other => other.Id > session.Id && other.IsIdle);
             (session.IsRetired, session.WasFull) = (true, isFull);
+        }
     }
 
     /// <summary>Retires all sessions and returns their ids, so that they can be closed.</summary>
@@ -113,27 +147,30 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
 
     private Task Opening()
     {
-        TaskCompletionSource opened;
+        TaskCompletionSource opened, attempted;
+        bool isOptional;
         lock (_gate)
         {
-            if (_opening is { IsCompleted: false })
-                return _opening;
-            if (_sessions.Exists(static session => session.HasRoom))
+            if (_sessions.Exists(session => session.HasRoom(Window)))
                 return Task.CompletedTask; // an opening has ended since the caller looked
+            isOptional = _sessions.Exists(static session => session.HasRoom(ClientSession.Window));
+            if (_opening is { IsCompleted: false })
+                return isOptional ? _firstAttempt!.Task : _opening;
             if (_sessions.Count >= SessionsMax)
                 throw new OverloadedException(
                     $"The client has {SessionsMax} sessions with {ClientSession.Window} unanswered commands each, and can't open more: "
                     + "await replies before you send further commands.");
             opened = new TaskCompletionSource();
             _opening = opened.Task;
+            _firstAttempt = attempted = new TaskCompletionSource();
         }
 
         // Outside the lock: an opening takes the locks of endpoints, under which a move to another cluster calls Abandon.
-        _ = OpenAsync(opened);
-        return opened.Task;
+        _ = OpenAsync(opened, attempted);
+        return isOptional ? attempted.Task : opened.Task;
     }
 
-    private async Task OpenAsync(TaskCompletionSource opened)
+    private async Task OpenAsync(TaskCompletionSource opened, TaskCompletionSource attempted)
     {
         try
         {
@@ -143,11 +180,17 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
                 opening = open();
             ulong id = await opening.ConfigureAwait(false);
             lock (_gate)
+            {
                 _sessions.Add(new ClientSession(id));
+                _hasOpeningFailed = false;
+            }
+
             opened.SetResult();
+            attempted.TrySetResult();
         }
         catch (Exception e)
         {
+            OnOpeningFailed();
             opened.SetException(e);
             _ = opened.Task.Exception; // all waiting callers may have been cancelled, and it would be raised as unobserved
         }
