@@ -125,6 +125,7 @@ public sealed class ReplicatedStateClientOptions
         MaxAge = ConnectionMaxAge,
         KeepAlive = KeepAlive ? (KeepAliveInterval, KeepAliveTimeout) : null,
         ReceivedBytesMax = MaxMessageSize + Wire.ClientProtocol.BatchSizeTarget,
+        LimitsUnsentBytes = true, // a cancelled call can be dropped only until the socket has it
         Time = TimeProvider,
     };
 

@@ -127,8 +127,8 @@ internal sealed partial class CallStream
 
     private void NoteReply(ulong id, in EndpointReply reply, PendingReply? pending)
     {
-        // The node's transport confirms a withdrawal by itself, even if the node hangs.
-        if (pending is null && reply is { Status: ReplyStatus.Ok, Index: 0, Body.Bytes.IsEmpty: true })
+        // The node's transport answers a withdrawal by itself, even if the node hangs. Older releases refuse it.
+        if (pending is null && reply is { Status: ReplyStatus.Ok or ReplyStatus.InvalidCommand, Index: 0, Body.Bytes.IsEmpty: true })
             return;
         RestartSilence();
         if (Refusal.IsResult(reply.Status) && pending?.Kind != ClientCallKind.Watch)

@@ -30,5 +30,8 @@ internal sealed record ConnectionSettings
     /// <summary>The largest message that this end receives, in bytes.</summary>
     public required int ReceivedBytesMax { get; init; }
 
+    /// <summary>Whether <see cref="UnsentBytes"/> are limited on the TCP transport too. HTTP/2 always needs that.</summary>
+    public bool LimitsUnsentBytes { get; init; }
+
     public required TimeProvider Time { get; init; }
 }

@@ -41,7 +41,7 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
     {
         NetworkStream connection = await NodeSocket.ConnectAsync(host, settings, cancellation).ConfigureAwait(false);
         Socket = connection.Socket;
-        if (isHttp2)
+        if (isHttp2 || settings is { LimitsUnsentBytes: true })
             UnsentBytes.Limit(connection.Socket);
         return connection;
     }

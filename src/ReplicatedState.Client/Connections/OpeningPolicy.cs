@@ -14,10 +14,15 @@ internal sealed class OpeningPolicy
     /// <summary>Each opening costs the node a handshake, and the identity service a token.</summary>
     public static readonly TimeSpan IntervalWhileRefused = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>A node that fails for this long is dialled at that interval too. The failover from it is over by then.</summary>
+    public static readonly TimeSpan OutageBeforePause = TimeSpan.FromSeconds(5);
+
+    private const long NotFailing = long.MaxValue;
     private readonly CircuitBreakerManualControl _breakerControl = new();
     private readonly CircuitBreakerStateProvider _breakerState = new();
     private readonly TimeProvider _time;
     private long _refusals;
+    private long _failingSince = NotFailing;
     private long _plannedAt;
     private TimeSpan _pause;
 
@@ -56,6 +61,12 @@ internal sealed class OpeningPolicy
             _breakerControl.CloseAsync().GetAwaiter().GetResult();
     }
 
+    /// <summary>An opening has failed. Any thread.</summary>
+    public void OnFailed() => Interlocked.CompareExchange(ref _failingSince, _time.GetTimestamp(), NotFailing);
+
+    /// <summary>An opening has succeeded. Any thread.</summary>
+    public void OnOpened() => Volatile.Write(ref _failingSince, NotFailing);
+
     /// <summary>Returns the pause before the next opening. One caller at a time.</summary>
     /// <remarks>Calls wait for that opening instead of getting the last refusal, so that new credentials count at once.</remarks>
     public TimeSpan NextPause(bool wasRefused)
@@ -63,7 +74,11 @@ internal sealed class OpeningPolicy
         _refusals = wasRefused ? _refusals + 1 : 0;
         if (_breakerState.CircuitState == CircuitState.Open)
             return TimeSpan.Zero; // the calls fail at once, and go on to another node
-        TimeSpan rest = _refusals < RefusalsBeforePause ? TimeSpan.Zero : _pause + IntervalWhileRefused - _time.GetElapsedTime(_plannedAt);
+
+        // While no node answers, each retry of each call closes the circuits again.
+        long since = Volatile.Read(ref _failingSince);
+        bool isSpaced = _refusals >= RefusalsBeforePause || (since != NotFailing && _time.GetElapsedTime(since) >= OutageBeforePause);
+        TimeSpan rest = isSpaced ? _pause + IntervalWhileRefused - _time.GetElapsedTime(_plannedAt) : TimeSpan.Zero;
         (_plannedAt, _pause) = (_time.GetTimestamp(), rest > TimeSpan.Zero ? rest : TimeSpan.Zero);
         return _pause;
     }

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace ReplicatedState.Client.Connections;
 
-/// <summary>Limits what waits unsent in the socket of an HTTP/2 connection (<c>TCP_NOTSENT_LOWAT</c>). Only on Linux.</summary>
+/// <summary>Limits what waits unsent in a socket (<c>TCP_NOTSENT_LOWAT</c>). Only on Linux.</summary>
 /// <remarks>
 /// HTTP/2 interleaves its streams, but the socket sends in order, and its buffer grows to megabytes. On a slow link, a heartbeat or a ping
 /// would wait there for seconds behind a large entry. Bytes in flight don't count, so the limit doesn't slow down a link with a long delay.

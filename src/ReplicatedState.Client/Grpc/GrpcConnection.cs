@@ -10,6 +10,9 @@ namespace ReplicatedState.Client.Grpc;
 /// </remarks>
 internal sealed class GrpcConnection : IDisposable
 {
+    /// <summary>.NET would begin with 64 KiB, and needs many round trips to widen that. Only unread bytes take memory.</summary>
+    private const int ReceiveWindowBytes = 1024 * 1024;
+
     private readonly Lock _gate = new();
     private readonly Uri _address;
     private readonly ConnectionSettings _settings;
@@ -102,6 +105,7 @@ internal sealed class GrpcConnection : IDisposable
             ConnectTimeout = _settings.ConnectTimeout,
             ConnectCallback = (context, cancellation) =>
                 _connector.ConnectAsync(context.DnsEndPoint, _settings, isHttp2: true, cancellation),
+            InitialHttp2StreamWindowSize = ReceiveWindowBytes,
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,

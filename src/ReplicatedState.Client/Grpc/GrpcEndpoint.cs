@@ -219,11 +219,13 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             if (isMissed && stream.Moves == _cluster.Moves)
                 _cluster.OnMissed(Address);
             stream.IsRefused = !isMissed || ConnectionFailure.IsRefusal(e);
+            _opening.OnFailed();
             stream.End(reason);
             LogNotOpened(_logger, Address, reason);
             return;
         }
 
+        _opening.OnOpened();
         LogOpened(_logger, Address, stream.Transport);
         string end = await stream.ServeAsync().ConfigureAwait(false);
         _cluster.OnEnded();

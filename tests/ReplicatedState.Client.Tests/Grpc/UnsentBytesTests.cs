@@ -4,11 +4,13 @@ using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.Client.Tests.Grpc;
 
-/// <summary>How much can stand in a socket before a heartbeat that is written next.</summary>
+/// <summary>How much can stand in a socket before a heartbeat or a call that is written next.</summary>
 public sealed class UnsentBytesTests
 {
-    [SkippableFact]
-    public async Task Little_waits_in_the_socket_of_an_http2_connection_whose_link_is_full()
+    [SkippableTheory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Little_waits_in_the_socket_of_http2_or_of_a_tcp_client_whose_link_is_full(bool isHttp2)
     {
         Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux limits the unsent bytes.");
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
@@ -16,8 +18,9 @@ public sealed class UnsentBytesTests
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         listener.Listen();
         var address = new DnsEndPoint("127.0.0.1", ((IPEndPoint)listener.LocalEndPoint!).Port);
+        ConnectionSettings? settings = isHttp2 ? null : new ReplicatedStateClientOptions().Connections;
         await using var connection =
-            (NetworkStream)await new NodeConnector(tls: null).ConnectAsync(address, settings: null, isHttp2: true, limit.Token);
+            (NetworkStream)await new NodeConnector(tls: null).ConnectAsync(address, settings, isHttp2, limit.Token);
 
         Assert.InRange(Fill(connection.Socket), 1, 256 * 1024);
     }

@@ -25,4 +25,21 @@ public sealed class OpeningPolicyTests
         Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: false));
         Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: true));
     }
+
+    [Fact]
+    public void Openings_are_spaced_out_only_while_a_node_has_been_down_for_longer_than_a_failover()
+    {
+        var time = new FakeTimeProvider();
+        var policy = new OpeningPolicy(new ReplicatedStateClientOptions { TimeProvider = time });
+        for (TimeSpan down = TimeSpan.Zero; down < OpeningPolicy.OutageBeforePause; down += Interval / 2)
+        {
+            Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: false));
+            policy.OnFailed();
+            time.Advance(Interval / 2);
+        }
+
+        Assert.Equal(Interval / 2, policy.NextPause(wasRefused: false));
+        policy.OnOpened();
+        Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: false));
+    }
 }
