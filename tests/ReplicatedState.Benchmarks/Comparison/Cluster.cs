@@ -16,6 +16,9 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
     /// <summary>The largest resident memory of a node, in bytes.</summary>
     public long Memory => Read(process => process.WorkingSet64).Max();
 
+    /// <summary>The most resident memory that a node has ever had, in bytes.</summary>
+    public long PeakMemory => Read(process => process.PeakWorkingSet64).Max();
+
     /// <summary>Reads <c>name,port,process id,…</c>.</summary>
     public static Cluster Parse(string argument)
     {

@@ -68,6 +68,9 @@ for (int round = 1; round <= rounds; round++)
     await MeasureRestAsync(TimeSpan.FromSeconds(10));
 }
 
+foreach (Cluster cluster in clusters)
+    table.Add("MiB at the peak", cluster, cluster.PeakMemory >> 20);
+
 if (Step.All.All(steps.Contains))
 {
     // Go collects the garbage of an idle process every two minutes, so a shorter rest would favour this project.
