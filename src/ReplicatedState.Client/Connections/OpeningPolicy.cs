@@ -23,6 +23,7 @@ internal sealed class OpeningPolicy
     private readonly TimeProvider _time;
     private long _refusals;
     private long _failingSince = NotFailing;
+    private long _failedAt;
     private long _plannedAt;
     private TimeSpan _pause;
 
@@ -53,6 +54,15 @@ internal sealed class OpeningPolicy
     /// <summary>Runs an opening behind the circuit breaker, with its time limit.</summary>
     public ResiliencePipeline Pipeline { get; }
 
+    /// <summary>Whether the node is long down and has just failed again, so that calls get that failure without another opening.</summary>
+    /// <remarks>
+    /// The circuit breaker can't do this: while no node answers, each retry closes it. Nor may calls wait for the next opening: they would
+    /// miss other nodes, and a command that expired there would have an unknown outcome.
+    /// </remarks>
+    public bool RepeatsFailure => Volatile.Read(ref _failingSince) is not NotFailing and var since
+        && _time.GetElapsedTime(since) >= OutageBeforePause
+        && _time.GetElapsedTime(Volatile.Read(ref _failedAt)) < IntervalWhileRefused;
+
     /// <summary>Closes the circuit. Any thread.</summary>
     public void Encourage()
     {
@@ -62,7 +72,12 @@ internal sealed class OpeningPolicy
     }
 
     /// <summary>An opening has failed. Any thread.</summary>
-    public void OnFailed() => Interlocked.CompareExchange(ref _failingSince, _time.GetTimestamp(), NotFailing);
+    public void OnFailed()
+    {
+        long now = _time.GetTimestamp();
+        Volatile.Write(ref _failedAt, now);
+        Interlocked.CompareExchange(ref _failingSince, now, NotFailing);
+    }
 
     /// <summary>An opening has succeeded. Any thread.</summary>
     public void OnOpened() => Volatile.Write(ref _failingSince, NotFailing);
@@ -75,10 +90,7 @@ internal sealed class OpeningPolicy
         if (_breakerState.CircuitState == CircuitState.Open)
             return TimeSpan.Zero; // the calls fail at once, and go on to another node
 
-        // While no node answers, each retry of each call closes the circuits again.
-        long since = Volatile.Read(ref _failingSince);
-        bool isSpaced = _refusals >= RefusalsBeforePause || (since != NotFailing && _time.GetElapsedTime(since) >= OutageBeforePause);
-        TimeSpan rest = isSpaced ? _pause + IntervalWhileRefused - _time.GetElapsedTime(_plannedAt) : TimeSpan.Zero;
+        TimeSpan rest = _refusals >= RefusalsBeforePause ? _pause + IntervalWhileRefused - _time.GetElapsedTime(_plannedAt) : TimeSpan.Zero;
         (_plannedAt, _pause) = (_time.GetTimestamp(), rest > TimeSpan.Zero ? rest : TimeSpan.Zero);
         return _pause;
     }

@@ -135,6 +135,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 return null;
             if (_stream is { IsClosed: false } && !IsOutdated(_stream) && !NeedsAnotherNode(_stream))
                 return _stream;
+            if (_stream is { IsClosed: true, IsRefused: false } && _stream.Moves == _cluster.Moves && _opening.RepeatsFailure)
+                return _stream;
             Retire(_stream);
 
             // The loop serves all callers, so the async-locals of the first caller must not flow into it.
@@ -219,7 +221,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
             if (isMissed && stream.Moves == _cluster.Moves)
                 _cluster.OnMissed(Address);
             stream.IsRefused = !isMissed || ConnectionFailure.IsRefusal(e);
-            _opening.OnFailed();
+            if (e is not BrokenCircuitException)
+                _opening.OnFailed();
             stream.End(reason);
             LogNotOpened(_logger, Address, reason);
             return;

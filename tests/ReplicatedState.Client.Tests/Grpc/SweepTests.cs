@@ -1,5 +1,7 @@
+using System.Buffers;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Tests.Grpc;
 
@@ -13,6 +15,25 @@ public sealed class SweepTests : IDisposable
     public SweepTests() => _stream = new CallStream(_time, resultSizeMax: 1024, onSilence: () => _silences++);
 
     public void Dispose() => _stream.Dispose();
+
+    /// <summary>The transport answers a cancellation even if its node hangs. Older releases refuse it.</summary>
+    [Theory]
+    [InlineData(ReplyStatus.Ok, 1)]
+    [InlineData(ReplyStatus.InvalidCommand, 1)]
+    [InlineData(ReplyStatus.NoLeader, 0)]
+    public async Task The_transports_answer_to_a_cancellation_is_no_sign_of_life(ReplyStatus status, int silences)
+    {
+        using var caller = new CancellationTokenSource();
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000, caller.Token);
+        await caller.CancelAsync();
+        Pass(900);
+
+        Answer(id: 3, status);
+        Pass(200);
+
+        Assert.Equal(silences, _silences);
+    }
 
     [Fact]
     public async Task Watches_wake_the_client_only_at_their_deadlines()
@@ -94,6 +115,17 @@ public sealed class SweepTests : IDisposable
         var request = new ClientRequest { Kind = kind, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
         Assert.True(_stream.TrySend(request, cancellation, out ValueTask<EndpointReply> reply));
         return reply.AsTask();
+    }
+
+    private void Answer(ulong id, ReplyStatus status)
+    {
+        int size = ProtoWriter.SizeOfField(id) + ProtoWriter.SizeOfField((ulong)status);
+        byte[] bytes = new byte[ProtoWriter.SizeOfFrame(size)];
+        var writer = new ProtoWriter(bytes);
+        writer.Frame(ClientProtocol.BatchItem, size);
+        writer.Field(1, id);
+        writer.Field(2, (ulong)status);
+        ((IMessageReceiver)_stream).OnMessage(new ReadOnlySequence<byte>(bytes));
     }
 
     private void Pass(int milliseconds)

@@ -1,6 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Grpc;
 
 namespace ReplicatedState.Transport.Tests.Clients;
 
@@ -33,13 +37,37 @@ public sealed class OpeningPolicyTests
         var policy = new OpeningPolicy(new ReplicatedStateClientOptions { TimeProvider = time });
         for (TimeSpan down = TimeSpan.Zero; down < OpeningPolicy.OutageBeforePause; down += Interval / 2)
         {
-            Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: false));
+            Assert.False(policy.RepeatsFailure);
             policy.OnFailed();
             time.Advance(Interval / 2);
         }
 
-        Assert.Equal(Interval / 2, policy.NextPause(wasRefused: false));
+        Assert.True(policy.RepeatsFailure);
+        time.Advance(Interval / 2);
+        Assert.False(policy.RepeatsFailure);
+        policy.OnFailed();
         policy.OnOpened();
-        Assert.Equal(TimeSpan.Zero, policy.NextPause(wasRefused: false));
+        Assert.False(policy.RepeatsFailure);
+    }
+
+    [Fact]
+    public async Task A_command_for_a_node_that_is_long_down_ends_unsent_without_waiting_for_the_next_opening()
+    {
+        using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var time = new FakeTimeProvider();
+        await using var endpoint = new GrpcEndpoint(
+            $"{closed.LocalEndPoint}", new ReplicatedStateClientOptions { TimeProvider = time }, NullLogger<GrpcEndpoint>.Instance);
+        await SendAsync();
+        time.Advance(OpeningPolicy.OutageBeforePause);
+        EndpointReply failed = await SendAsync();
+
+        Task<EndpointReply> next = SendAsync();
+
+        Assert.True(next.IsCompleted);
+        Assert.Equal((Delivery.NotSent, failed.Message), ((await next).Delivery, (await next).Message));
+
+        Task<EndpointReply> SendAsync() =>
+            endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Command }, default).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
     }
 }
