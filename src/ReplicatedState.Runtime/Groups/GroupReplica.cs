@@ -67,9 +67,14 @@ internal sealed partial class GroupReplica
     {
         Parts.Quiescence.OnMessage(message, _core.Clock.MonotonicMs);
 
-        // The leader report says why.
         if (_services.Space.IsLow && _lowSpace.Drops(message))
+        {
+            // Heartbeats commit only what this log has, so only the dropped messages show how far it lags.
+            if (message.From == _core.Status.Leader)
+                Parts.CatchingUp.Hear(message, _core.Clock.MonotonicMs);
             return;
+        }
+
         // If another group on this disk has lost entries, this one may have too, so it neither votes nor acknowledges. Heartbeats continue,
         // so that each leader detects the loss in its own group.
         if (_services.LostEntries.HasLostEntries && message.Kind != MessageKind.Heartbeat)

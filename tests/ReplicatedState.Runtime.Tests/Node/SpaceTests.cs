@@ -258,6 +258,65 @@ public sealed class SpaceTests
     }
 
     [Fact]
+    public void A_voter_without_space_that_has_missed_an_election_lets_the_next_leader_answer_queries()
+    {
+        TestCluster cluster = FormedWithMark(3);
+        cluster.Run(Tally.Add("a", 7));
+        cluster.AssertReplicasBecomeEqual();
+        cluster.Nodes.ForEach(node => node.Space.Free = 999);
+        cluster.RunUntil(() => cluster.Nodes.All(node => node.Running!.Status.IsSpaceLow));
+        TestNode first = cluster.Leader;
+        first.Kill();
+        cluster.RunUntil(() => cluster.HasOneLeader);
+        cluster.RunFor(1000);
+
+        cluster.Leader.Kill();
+        first.Start();
+        cluster.RunUntil(() => cluster.HasOneLeader);
+        TestCall read = cluster.Leader.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => read.IsComplete);
+
+        Assert.Equal((ReplyStatus.Ok, 7), (read.Status, read.Number));
+    }
+
+    [Fact]
+    public void A_follower_without_space_knows_its_lag_from_the_messages_that_it_drops()
+    {
+        TestCluster cluster = FormedWithMark(3);
+        TestNode full = cluster.Nodes.First(node => !node.Leads());
+        TestNode other = cluster.Nodes.Last(node => !node.Leads());
+        full.Space.Free = 999;
+        cluster.RunFor(5000);
+        other.Actors.Hold(static name => name == "storage");
+        TestCall write = cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(700); // the one rejection precedes the commit
+        other.Actors.Release();
+        cluster.RunUntil(() => write.IsComplete);
+
+        cluster.RunFor(3000);
+
+        Assert.InRange(full.Group()!.BehindMs, 1000, 3500);
+    }
+
+    [Fact]
+    public void A_timer_gets_no_entry_until_a_majority_has_space()
+    {
+        TestCluster cluster = FormedWithMark(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(node => !node.Leads())];
+        cluster.Run(Tally.Schedule(afterMs: 10_000, Tally.Add("a", 7)));
+        Array.ForEach(followers, node => node.Space.Free = 999);
+        cluster.RunFor(5000);
+        ulong last = cluster.Leader.Group()!.LastIndex;
+
+        cluster.RunFor(10_000);
+
+        Assert.Equal(last, cluster.Leader.Group()!.LastIndex);
+        followers[0].Space.Free = 20_000;
+        cluster.RunUntil(() => cluster.Leader.Group()!.Applied > last);
+        Assert.Equal(7, cluster.Run(Tally.Add("a", 0)).Number);
+    }
+
+    [Fact]
     public void On_a_nearly_full_disk_a_snapshot_is_taken_where_it_frees_space()
     {
         TestCluster cluster = FormedWithMark(1, TestCluster.Raft with { SnapshotThreshold = 0, TrailingLogs = 0 });
@@ -311,8 +370,10 @@ public sealed class SpaceTests
         cluster.AssertReplicasBecomeEqual();
     }
 
-    [Fact]
-    public void A_follower_without_space_does_not_keep_its_leader_from_making_room_and_catches_up_later()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_follower_without_space_does_not_keep_its_leader_from_making_room_and_catches_up_later(bool changesLeader)
     {
         TestCluster cluster = FormedWithMark(3, TestCluster.Raft with { SnapshotThreshold = 100, TrailingLogs = 10_000 });
         TestNode leader = cluster.Leader;
@@ -321,6 +382,14 @@ public sealed class SpaceTests
         cluster.RunUntil(() => behind.Running!.Status.IsSpaceLow);
         TestCall[] calls = [.. Enumerable.Range(0, 300).Select(_ => leader.Command(Tally.Add("a", 1)))];
         cluster.RunUntil(() => calls.All(call => call.IsComplete) && leader.Group()!.SnapshotIndex > 100);
+        if (changesLeader)
+        {
+            TestNode next = cluster.Nodes.Single(node => node != leader && node != behind);
+            leader.Carry(GroupOperationKind.TransferLeadership, next.Name);
+            cluster.RunFor(2000);
+            Assert.True(next.Leads());
+            leader = next;
+        }
 
         foreach (TestNode node in cluster.Nodes)
             node.Space.Free = 999;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Evolution;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -171,6 +172,24 @@ public sealed class FullHeapTests
         heap.LivePercent = Full;
 
         Assert.Throws<InsufficientMemoryException>(() => watched.ToArray());
+    }
+
+    [Fact]
+    public void The_trial_of_a_migration_waits_for_the_snapshot_that_replaces_a_dropped_state()
+    {
+        TestCluster cluster = WithFollowerBehindSnapshot(out TestNode follower);
+        follower.Heap.LivePercent = Full;
+        follower.Actors.Hold(name => name == "apply 1" && follower.Log.Count(Dropped) > 0);
+        cluster.RunUntil(() => follower.Log.Count(Dropped) > 0);
+
+        TestNode.Inspection trial = follower.Carry(GroupOperationKind.TryVersion);
+        cluster.RunFor(1000);
+
+        Assert.Null(trial.Status);
+        follower.Actors.Release();
+        cluster.RunUntil(() => trial.Status is not null);
+        Assert.Null(trial.Refusal);
+        Assert.Equal(1, trial.Status!.SnapshotsInstalled);
     }
 
     private static TestCluster WithFollowerBehindSnapshot(out TestNode follower)

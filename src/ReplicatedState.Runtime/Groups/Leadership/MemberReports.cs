@@ -92,14 +92,18 @@ internal sealed class MemberReports(long freshMs)
     /// <summary>Why a member takes no entries or no leadership; null if it takes both, as far as known.</summary>
     public string? RefusalOf(RaftId member, long nowMs) => FreshOf(member, nowMs) is { Refusal.Length: > 0 } report ? report.Refusal : null;
 
+    /// <summary>Whether a member refuses entries because its disk is nearly full.</summary>
+    public bool LacksSpace(RaftId member, long nowMs) =>
+        RefusalOf(member, nowMs) is not (null or Succession.Drained or Succession.Stopping);
+
     private string? FindLackOfSpace(in CoreStatus status, long nowMs)
     {
         string? lack = null;
         int storing = 0;
         foreach (RaftId voter in status.Configuration.Voters)
         {
-            if (RefusalOf(voter, nowMs) is { } refusal and not (Succession.Drained or Succession.Stopping))
-                lack ??= refusal;
+            if (LacksSpace(voter, nowMs))
+                lack ??= RefusalOf(voter, nowMs);
             else if (voter == status.Leader || IsAround(voter, nowMs))
                 storing++;
         }

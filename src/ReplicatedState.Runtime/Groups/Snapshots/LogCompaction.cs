@@ -89,6 +89,10 @@ internal sealed class LogCompaction(
             if (!reports.IsAround(member, core.Clock.MonotonicMs) || core.ProgressOf(member) is not { } progress)
                 continue;
 
+            // A member without space takes no entries, so a leader that kept them for it would never make room.
+            if (space.IsLow && reports.LacksSpace(member, core.Clock.MonotonicMs))
+                continue;
+
             // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
             ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
 
