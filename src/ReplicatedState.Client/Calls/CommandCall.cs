@@ -65,7 +65,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         // A command with a slot never waits for a turn, because those that have one may wait for it.
         if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = route.Turns.TryTake(1)))
             return TakeTurnAsync(cancellationToken);
-        if (_room == 0 && _request!.Written.Length > CommandWindow.SmallBytesMax)
+        if (_room == 0 && _request!.Written.Length > CallWindow.SmallBytesMax)
             return TakeRoomAsync(_request.Written.Length, cancellationToken);
 
         // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
@@ -150,9 +150,11 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     /// <summary>Waits for half of the remaining time at most. Under a lasting overload, every command would be sent too late.</summary>
     private async ValueTask TakeRoomAsync(int bytes, CancellationToken cancellationToken)
     {
-        if (!await route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken).ConfigureAwait(false))
+        ValueTask<bool> room = route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken);
+        _wasQueued |= !room.IsCompleted;
+        if (!await room.ConfigureAwait(false))
             throw new OverloadedException(
-                $"The command has waited too long behind {CommandWindow.Bytes >> 20} MiB of this client's other commands. "
+                $"The command has waited too long behind {CallWindow.Bytes >> 20} MiB of this client's other commands. "
                 + "Send fewer large commands at once, or raise CallTimeout.");
         _room = bytes;
         await PrepareAfterWaitAsync(cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using ReplicatedState.Client.Sessions;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Calls;
 
@@ -16,11 +17,13 @@ internal sealed class MachineRoute
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
-        Window = new CommandWindow(environment.Options.TimeProvider, static () => CommandWindow.Bytes);
+        Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
+        RefusedQueries = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
-        Sessions = new SessionPool(OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None));
-        Turns = new CommandWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
+        Sessions = new SessionPool(
+            OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None), environment.Options.TimeProvider);
+        Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
         SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
@@ -53,10 +56,16 @@ internal sealed class MachineRoute
     public PreferredEndpoint Watched { get; }
 
     /// <summary>The room for large commands.</summary>
-    public CommandWindow Window { get; }
+    public CallWindow Window { get; }
 
     /// <summary>Limits the number of commands to the capacity of the sessions.</summary>
-    public CommandWindow Turns { get; }
+    public CallWindow Turns { get; }
+
+    /// <summary>The room for retries of queries whose results a node has dropped.</summary>
+    public CallWindow RefusedQueries { get; }
+
+    /// <summary>The moving average of the results that are large enough for that. A refusal names no size. Updates may be lost.</summary>
+    public int LargeResultBytes { get; set; } = ClientProtocol.SmallResultMax;
 
     /// <summary>The sessions with the group.</summary>
     public SessionPool Sessions { get; }

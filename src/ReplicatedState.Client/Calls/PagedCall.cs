@@ -61,6 +61,10 @@ internal static class PagedCall
                 call.NoteCancelled();
                 throw;
             }
+            finally
+            {
+                call.Finish();
+            }
 
             if (outcome.Error is not { } error)
                 return (outcome.Reply, call.AnsweredBy!);

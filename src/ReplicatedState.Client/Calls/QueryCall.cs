@@ -1,4 +1,5 @@
 using ReplicatedState.Client.Sessions;
+using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Calls;
 
@@ -12,6 +13,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
+    private int _room;
 
     /// <summary>Whether the call has made an attempt.</summary>
     public bool WasSent { get; set; }
@@ -55,7 +57,28 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     }
 
     /// <summary>Ends the call.</summary>
-    public void Finish() => _request = null;
+    public void Finish()
+    {
+        _request = null;
+        if (_room > 0)
+            route.RefusedQueries.Return(_room);
+        _room = 0;
+    }
+
+    /// <summary>A query whose result was dropped also waits behind the others of its kind. First attempts wait for nothing.</summary>
+    public override async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
+    {
+        await base.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
+        if (!LagsInReading || _room > 0)
+            return;
+        int bytes = route.LargeResultBytes;
+
+        // Under a lasting overload, queries that waited to their end would all be sent too late.
+        TimeSpan patience = Max(Remaining * 0.75, TimeSpan.Zero);
+        if (!await route.RefusedQueries.TryTakeAsync(bytes, patience, cancellationToken).ConfigureAwait(false))
+            throw Expire();
+        _room = bytes;
+    }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
@@ -84,6 +107,16 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         if (_ownSession && refusal is InvalidConsistencyException)
             Seen!.Forget(_consistency.Token);
         return refusal;
+    }
+
+    protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
+    {
+        base.NoteResult(reply, endpoint);
+        if (reply.Body.Bytes.Length is > ClientProtocol.SmallResultMax and int bytes)
+        {
+            int average = route.LargeResultBytes;
+            route.LargeResultBytes = average + ((bytes - average) / 4);
+        }
     }
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply) => AttemptOutcome.Failed(Refusal.ToException(reply));

@@ -44,6 +44,9 @@ internal abstract class RetriedCall(CallEnvironment environment)
     /// <summary>True if the last attempt was refused for lack of room, which may be that of its session.</summary>
     protected bool LacksRoom { get; private set; }
 
+    /// <summary>True if the last attempt was refused because too many replies waited for this client.</summary>
+    protected bool LagsInReading { get; private set; }
+
     /// <summary>True if the last attempt has reached no leader.</summary>
     protected bool LacksLeader { get; private set; }
 
@@ -176,6 +179,7 @@ internal abstract class RetriedCall(CallEnvironment environment)
         LacksLeader = reply.Delivery != Delivery.Answered
             || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
         LacksRoom = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.Overloaded or ReplyStatus.WindowExceeded };
+        LagsInReading = LacksRoom && reply.Message == ClientProtocol.SlowClient;
         if (reply.Delivery != Delivery.Answered)
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;

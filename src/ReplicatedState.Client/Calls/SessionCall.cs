@@ -8,6 +8,8 @@ internal sealed class SessionCall(CallEnvironment environment, MachineRoute rout
 
     protected override PreferredEndpoint Preferred => route.Leader;
 
+    protected override RetryWait LeaderWait => route.LeaderWait;
+
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
         new ClientRequest
         {

@@ -64,8 +64,16 @@ internal static class SharedReadCall
 
         // A query that the node handed back hasn't failed, so its next attempt counts as the first.
         AttemptOutcome outcome = call.WasSent ? call.Evaluate(first, environment.Directory.First) : AttemptOutcome.Retry(TimeSpan.Zero);
-        if (outcome.RetryAfter is not null)
-            outcome = await environment.Retries.ContinueAsync(call, outcome, token).ConfigureAwait(false);
+        try
+        {
+            if (outcome.RetryAfter is not null)
+                outcome = await environment.Retries.ContinueAsync(call, outcome, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            call.Finish();
+        }
+
         return outcome.Error is { } error ? throw error : outcome.Reply.Body;
     }
 }

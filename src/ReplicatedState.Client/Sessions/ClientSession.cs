@@ -37,6 +37,9 @@ internal sealed class ClientSession(ulong id)
     /// <summary>True if the session must not be sent again, even with a retry. May be read without the lock.</summary>
     public bool IsAbandoned { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Set whenever a sequence number is assigned. The pool clears it, to find the sessions that it can do without.</summary>
+    public bool WasUsed { get; set; } = true;
+
     /// <summary>True if no call uses the session.</summary>
     public bool IsIdle => _acknowledgedUpTo == _last;
 
@@ -53,6 +56,7 @@ internal sealed class ClientSession(ulong id)
         }
 
         sequence = ++_last;
+        WasUsed = true;
         return true;
     }
 

@@ -5,15 +5,19 @@ namespace ReplicatedState.Client.Sessions;
 
 /// <summary>
 /// A client's sessions with one machine's group. Usually there is one, which the first command opens; more are opened while the windows of
-/// the existing ones are full.
+/// the existing ones are full, and closed when they are unused.
 /// </summary>
 /// <param name="open">Opens a session with the group and returns its id.</param>
 /// <param name="close">Begins to close a session that is used no more.</param>
-internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
+/// <param name="time">The client's clock.</param>
+internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, TimeProvider time)
 {
+    /// <summary>A further session is closed after it was unused for one to two of these.</summary>
+    public static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
+
     private const int SessionsMax = 64;
 
-    /// <summary>Each session's last results stay in the group's state until it expires, so large results get only a few.</summary>
+    /// <summary>Each session's last results stay in the group's state until it is closed, so large results get only a few.</summary>
     private const int BusySessions = 4;
 
     /// <summary>A node refuses calls beyond 8192 on a stream. This leaves some to queries.</summary>
@@ -27,6 +31,9 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
     /// <summary>Ends with the first attempt of the opening. A command that could do without the new session waits no longer.</summary>
     private TaskCompletionSource? _firstAttempt;
     private bool _hasOpeningFailed;
+
+    /// <summary>Runs only while there are several sessions.</summary>
+    private ITimer? _trimming;
 
     /// <summary>How many commands can be under way without being refused. Any thread.</summary>
     public int Capacity => Math.Min(CommandsMax, BusySessions * _results.Fitting);
@@ -130,6 +137,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
             ulong[] ids = [.. _sessions.Select(session => session.Id)];
             foreach (ClientSession session in _sessions)
                 session.IsRetired = true;
+            StopTrimming();
             return ids;
         }
     }
@@ -143,6 +151,35 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
                 session.IsAbandoned = true;
             _sessions.Clear();
         }
+    }
+
+    /// <summary>Closes the sessions that a burst has left, because their last results take room that all clients share.</summary>
+    private void Trim()
+    {
+        List<ClientSession> unused;
+        lock (_gate)
+        {
+            ClientSession? first = _sessions.Find(static session => !session.IsRetired);
+            unused = _sessions.FindAll(session => session != first && session is { IsRetired: false, IsIdle: true, WasUsed: false });
+            _sessions.RemoveAll(unused.Contains);
+            _sessions.ForEach(static session => session.WasUsed = false);
+            if (_sessions.Count(static session => !session.IsRetired) <= 1)
+                StopTrimming();
+        }
+
+        unused.ForEach(session => close(session.Id));
+    }
+
+    private void StartTrimming()
+    {
+        using (DetachedFlow.Enter())
+            _trimming ??= time.CreateTimer(static pool => ((SessionPool)pool!).Trim(), this, TrimInterval, TrimInterval);
+    }
+
+    private void StopTrimming()
+    {
+        _trimming?.Dispose();
+        _trimming = null;
     }
 
     private Task Opening()
@@ -183,6 +220,8 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close)
             {
                 _sessions.Add(new ClientSession(id));
                 _hasOpeningFailed = false;
+                if (_sessions.Count > 1)
+                    StartTrimming();
             }
 
             opened.SetResult();

@@ -38,6 +38,12 @@ internal static class ClientProtocol
     /// <summary>Why a node refuses a further client.</summary>
     public const string Full = "The node has the maximum number of client connections (transport.max_connections).";
 
+    /// <summary>Why a node refuses a call while too many bytes wait for its client.</summary>
+    public const string SlowClient = "The client reads its replies slower than it asks.";
+
+    /// <summary>A node never refuses a result of up to this many bytes for that reason.</summary>
+    public const int SmallResultMax = 4096;
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

@@ -26,7 +26,7 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
                     call.Refuse(ReplyStatus.Ok, "");
                     break;
                 case Admission.Submit when call.Kind == RequestKind.Command && replies.RefusesCommands:
-                    call.Refuse(node, ReplyStatus.Overloaded, ReplyStream.SlowClient);
+                    call.Refuse(node, ReplyStatus.Overloaded, ClientProtocol.SlowClient);
                     break;
                 case Admission.Submit:
                     call.Submit(node, caller, clock);

@@ -19,9 +19,6 @@ namespace ReplicatedState.Transport.Clients;
 /// </remarks>
 internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null, long queuedBytesMax = ReplyStream.UsualBytesMax)
 {
-    /// <summary>Why a call is refused while too many bytes wait.</summary>
-    public const string SlowClient = "The client reads its replies slower than it asks.";
-
     /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
     public const long UsualBytesMax = 32 * 1024 * 1024;
 
@@ -101,8 +98,8 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
-        if (reply.Body.Length > SmallReplyMax && QueuedBytes >= queuedBytesMax)
-            Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = SlowClient });
+        if (reply.Body.Length > ClientProtocol.SmallResultMax && QueuedBytes >= queuedBytesMax)
+            Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = ClientProtocol.SlowClient });
         else
             Write(id, reply);
     }

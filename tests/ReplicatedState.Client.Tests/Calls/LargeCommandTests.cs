@@ -138,7 +138,24 @@ public sealed class LargeCommandTests : IAsyncLifetime, IAsyncDisposable
         Assert.Equal("b", Sent);
     }
 
-    private static string Large(char letter) => new(letter, CommandWindow.Bytes / Fitting);
+    [Fact]
+    public async Task A_command_that_has_waited_for_room_ends_in_its_time_while_no_session_opens()
+    {
+        TaskCompletionSource<EndpointReply> first = new(), never = new();
+        var cluster = new ScriptedCluster(sent => sent.Kind == ClientCallKind.Command ? first.Task : never.Task) { OpensSessions = false };
+        await using var client = new TestClient(cluster, static options => options.MaxMessageSize = CallWindow.Bytes);
+        _ = client.KeyedCommandAsync("key", new string('-', CallWindow.Bytes));
+        Task<string> queued = client.CommandAsync(Large('a'));
+        client.Time.Advance(TimeSpan.FromDays(4));
+        first.SetResult(Reply.Ok());
+        await client.AdvanceUntilAsync(() => cluster.Log.Any(static sent => sent.Kind == ClientCallKind.OpenSession));
+
+        client.Time.Advance(TimeSpan.FromDays(6));
+
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => queued.WaitAsync(TimeSpan.FromSeconds(30)));
+    }
+
+    private static string Large(char letter) => new(letter, CallWindow.Bytes / Fitting);
 
     private void Answer(EndpointReply reply)
     {

@@ -50,6 +50,23 @@ public sealed class LeaderWaitTests
     }
 
     [Fact]
+    public async Task The_opening_of_a_session_is_retried_when_a_command_finds_the_leader()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Kind == ClientCallKind.OpenSession ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok())
+        {
+            OpensSessions = false,
+        };
+        await using TestClient client = Patient(cluster);
+        Task<string> waiting = client.CommandAsync("x");
+
+        cluster.OpensSessions = true;
+        await client.KeyedCommandAsync("key", "later");
+        client.Time.Advance(Moment);
+
+        await TestClient.UntilAsync(() => waiting.IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task A_waiting_call_ends_when_it_is_cancelled()
     {
         await using TestClient client = Patient(new ScriptedCluster(_ => Reply.Of(ReplyStatus.NoLeader)));

@@ -1,23 +1,26 @@
 namespace ReplicatedState.Client.Calls;
 
-/// <summary>Limits the commands that are under way to one group, in bytes or in number. Further ones wait. Any thread.</summary>
+/// <summary>Limits the calls that are under way to one group, in bytes or in number. Further ones wait. Any thread.</summary>
 /// <remarks>
-/// A leader refuses what exceeds its backlog, but only after it has received it. Retries would then take the processor and the network
-/// from the commands that were accepted.
+/// A node refuses what exceeds its backlog, but only after it has received a command, or executed a query. Retries would then take the
+/// processor and the network from the calls that were accepted.
 /// </remarks>
-internal sealed class CommandWindow(TimeProvider time, Func<int> limit)
+internal sealed class CallWindow(TimeProvider time, Func<int> limit)
 {
     /// <summary>The bytes of smaller commands aren't counted. Their number is limited, and a retry costs little.</summary>
     public const int SmallBytesMax = 8 * 1024;
 
-    /// <summary>A quarter of a leader's usual backlog. The last command may exceed it, so that one of any size passes.</summary>
+    /// <summary>
+    /// A quarter of a leader's usual backlog, and half of the results that a node keeps for a client. The last call may exceed it, so that
+    /// one of any size passes.
+    /// </summary>
     public const int Bytes = 16 * 1024 * 1024;
 
     private readonly Lock _gate = new();
     private readonly LinkedList<(int Size, RetryWait Wait)> _waiting = [];
     private long _taken;
 
-    /// <summary>Takes room if there is some, and no command waits for it.</summary>
+    /// <summary>Takes room if there is some, and no call waits for it.</summary>
     public bool TryTake(int size)
     {
         lock (_gate)
@@ -29,7 +32,7 @@ internal sealed class CommandWindow(TimeProvider time, Func<int> limit)
         }
     }
 
-    /// <summary>Takes room for a command, after those that came earlier. False if there was none in time.</summary>
+    /// <summary>Takes room for a call, after those that came earlier. False if there was none in time.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled, and no room was taken.</exception>
     public async ValueTask<bool> TryTakeAsync(int size, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -59,7 +62,7 @@ internal sealed class CommandWindow(TimeProvider time, Func<int> limit)
         throw new OperationCanceledException(cancellationToken);
     }
 
-    /// <summary>Returns the room of a command that has ended, and passes it on.</summary>
+    /// <summary>Returns the room of a call that has ended, and passes it on.</summary>
     public void Return(int size)
     {
         List<RetryWait>? admitted = null;
