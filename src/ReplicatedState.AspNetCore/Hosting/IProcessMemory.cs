@@ -12,11 +12,17 @@ internal interface IProcessMemory
     /// <summary>The size of the managed objects, with the garbage.</summary>
     long HeapBytes { get; }
 
+    /// <summary>The gaps between old, small objects after the last collection.</summary>
+    long GapBytes { get; }
+
     /// <summary>The part of <see cref="HeapBytes"/> in large arrays. Collects the youngest generation, which updates the figure.</summary>
     long MeasureLargeBytes();
 
     /// <summary>False while the application has asked the garbage collector to avoid pauses.</summary>
     bool AllowsPause { get; }
+
+    /// <summary>Whether .NET may make a background collection a blocking one, because memory is scarce or is to be conserved.</summary>
+    bool MayCompact { get; }
 
     /// <summary>Makes garbage of the buffers that wait for reuse.</summary>
     void EmptyPools();

@@ -14,11 +14,16 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Fewer allocations since the last release aren't worth a pause.</summary>
     private const long AllocatedBytesMin = 32L << 20;
 
+    private const long BackoffBytesMax = 1L << 30;
+
     /// <summary>The pause must not cause an election. A tree of small objects with twice this size took 0.7 s.</summary>
     private const long HeapBytesMax = 64L << 20;
 
-    /// <summary>Above this multiple of the limit, nothing is tried: .NET may make a background collection a blocking one.</summary>
-    private const int GarbageTimesMax = 2;
+    /// <summary>Above this multiple of the limit, nothing is tried. The pause also grows with the memory that it returns.</summary>
+    private const int GarbageTimesMax = 16;
+
+    /// <summary>The same while .NET may make a background collection a blocking one.</summary>
+    private const int CompactedTimesMax = 2;
 
     /// <summary>
     /// Large arrays, such as the buffers of large commands, count this many times less. 250 MiB of them took 0.1 s, and 0.7 s if they held
@@ -29,9 +34,15 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>The same for a background collection, which is tried because they may be garbage.</summary>
     private const int LargeGarbageDivisor = 8;
 
+    /// <summary>Scattered objects are slow to move. Among 900 MiB of gaps, 16 MiB of them took 0.4 s, and 49 MiB took 0.8 s.</summary>
+    private const int GapBytesDivisor = 24;
+
     private TimeSpan _cpuTime = process.CpuTime;
     private long _allocatedAtRelease;
-    private long _allocatedAtCollection;
+    private long _collectsFrom;
+
+    /// <summary>The allocations between two background collections. They double while no release follows: the heap may be live.</summary>
+    private long _backoffBytes = AllocatedBytesMin;
 
     private TimeSpan Interval => options.Advanced.ReleaseMemoryAfter;
 
@@ -42,18 +53,19 @@ internal sealed partial class IdleMemoryRelease(
     {
         TimeSpan before = _cpuTime;
         _cpuTime = process.CpuTime;
-        if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad(_allocatedAtRelease) || !process.AllowsPause)
+        if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad() || !process.AllowsPause)
             return;
         (long small, long large) = MeasureHeap();
-        if (small + (large / LargeBytesDivisor) <= HeapBytesLimit)
+        if (small + (large / LargeBytesDivisor) + (process.GapBytes / GapBytesDivisor) <= HeapBytesLimit)
         {
             Release();
         }
-        else if (small + (large / LargeGarbageDivisor) <= GarbageTimesMax * HeapBytesLimit && IsAfterLoad(_allocatedAtCollection))
+        else if (MayCollect(small, large) && process.AllocatedBytes >= _collectsFrom)
         {
             // The excess may be garbage. Then the heap is small enough after the next interval.
             process.EmptyPools();
-            _allocatedAtCollection = process.AllocatedBytes;
+            _collectsFrom = process.AllocatedBytes + _backoffBytes;
+            _backoffBytes = Math.Min(2 * _backoffBytes, BackoffBytesMax);
             process.CollectInBackground();
         }
     }
@@ -75,18 +87,22 @@ internal sealed partial class IdleMemoryRelease(
     private (long Small, long Large) MeasureHeap()
     {
         long all = process.HeapBytes;
-        if (all <= HeapBytesLimit || all > LargeGarbageDivisor * GarbageTimesMax * HeapBytesLimit)
+        if (all <= HeapBytesLimit || all > GarbageTimesMax * HeapBytesLimit)
             return (all, 0);
         long large = process.MeasureLargeBytes();
         return (process.HeapBytes - large, large);
     }
 
-    private bool IsAfterLoad(long allocatedBefore) => process.AllocatedBytes - allocatedBefore >= AllocatedBytesMin;
+    private bool MayCollect(long small, long large) => process.MayCompact
+        ? small + (large / LargeGarbageDivisor) <= CompactedTimesMax * HeapBytesLimit
+        : small + large <= GarbageTimesMax * HeapBytesLimit;
+
+    private bool IsAfterLoad() => process.AllocatedBytes - _allocatedAtRelease >= AllocatedBytesMin;
 
     private void Release()
     {
         process.EmptyPools();
-        _allocatedAtRelease = process.AllocatedBytes;
+        (_allocatedAtRelease, _collectsFrom, _backoffBytes) = (process.AllocatedBytes, 0, AllocatedBytesMin);
         long began = time.GetTimestamp();
         long mebibytes = process.Release() >> 20;
         long milliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds;

@@ -7,6 +7,7 @@ namespace ReplicatedState.AspNetCore.Hosting;
 internal sealed partial class ProcessMemory : IProcessMemory
 {
     private const int LargeObjectGeneration = 3;
+    private const double ScarceShare = 0.8;
 
     public TimeSpan CpuTime => Environment.CpuUsage.TotalTime;
 
@@ -14,7 +15,21 @@ internal sealed partial class ProcessMemory : IProcessMemory
 
     public long HeapBytes => GC.GetTotalMemory(forceFullCollection: false);
 
+    public long GapBytes => GC.GetGCMemoryInfo().GenerationInfo[GC.MaxGeneration].FragmentationAfterBytes;
+
     public bool AllowsPause => GCSettings.LatencyMode is GCLatencyMode.Batch or GCLatencyMode.Interactive;
+
+    public bool MayCompact
+    {
+        get
+        {
+            // The figures are those of an earlier collection, hence the margin.
+            GCMemoryInfo last = GC.GetGCMemoryInfo();
+            return last.MemoryLoadBytes > last.HighMemoryLoadThresholdBytes * ScarceShare
+                || last.TotalCommittedBytes > last.TotalAvailableMemoryBytes * ScarceShare
+                || GC.GetConfigurationVariables().GetValueOrDefault("GCConserveMem") is not 0L;
+        }
+    }
 
     public long MeasureLargeBytes()
     {
@@ -27,8 +42,11 @@ internal sealed partial class ProcessMemory : IProcessMemory
 
     public void CollectInBackground()
     {
-        if (GCSettings.LatencyMode == GCLatencyMode.Interactive)
-            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        // In the usual mode, a fragmented heap would get a blocking collection.
+        if (!TryChangeMode(GCLatencyMode.Interactive, GCLatencyMode.SustainedLowLatency))
+            return;
+        GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+        TryChangeMode(GCLatencyMode.SustainedLowLatency, GCLatencyMode.Interactive);
     }
 
     public long Release()
@@ -40,6 +58,21 @@ internal sealed partial class ProcessMemory : IProcessMemory
         if (OperatingSystem.IsLinux())
             TrimNativeHeap();
         return Math.Max(0, before - Environment.WorkingSet);
+    }
+
+    private static bool TryChangeMode(GCLatencyMode from, GCLatencyMode to)
+    {
+        if (GCSettings.LatencyMode != from)
+            return false;
+        try
+        {
+            GCSettings.LatencyMode = to;
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            return false; // the application has just begun a region without collections
+        }
     }
 
     /// <summary>glibc keeps freed native memory too.</summary>

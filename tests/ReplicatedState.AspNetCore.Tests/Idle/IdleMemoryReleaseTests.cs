@@ -60,11 +60,13 @@ public sealed class IdleMemoryReleaseTests : IDisposable
     }
 
     [Theory]
-    [InlineData(128, 1)]
-    [InlineData(129, 0)]
-    public void A_heap_of_up_to_twice_the_limit_is_collected_in_the_background_once(long heapMebibytes, int collections)
+    [InlineData(128, true, 1)]
+    [InlineData(129, true, 0)]
+    [InlineData(1024, false, 1)]
+    [InlineData(1025, false, 0)]
+    public void A_heap_that_may_be_mostly_garbage_is_collected_in_the_background_once(long heapMebibytes, bool mayCompact, int collections)
     {
-        _process.HeapBytes = heapMebibytes << 20;
+        (_process.HeapBytes, _process.MayCompact) = (heapMebibytes << 20, mayCompact);
 
         _release.OnIntervalEnded();
         _release.OnIntervalEnded();
@@ -87,6 +89,29 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         _release.OnIntervalEnded();
 
         Assert.Equal((collections, releases, collections + releases), (_process.Collections, _process.Releases, _process.Emptyings));
+    }
+
+    [Fact]
+    public void A_heap_that_stays_large_is_collected_less_and_less_often()
+    {
+        _process.HeapBytes = 100L << 20;
+
+        for (int interval = 0; interval < 100; interval++, _process.AllocatedBytes += 32L << 20)
+            _release.OnIntervalEnded();
+
+        Assert.Equal(8, _process.Collections); // in the intervals 0, 1, 3, 7, 15, 31, 63 and 95
+    }
+
+    [Theory]
+    [InlineData(24, 1)]
+    [InlineData(25, 0)]
+    public void Scattered_objects_count_more(long heapMebibytes, int releases)
+    {
+        (_process.HeapBytes, _process.GapBytes) = (heapMebibytes << 20, 960L << 20);
+
+        _release.OnIntervalEnded();
+
+        Assert.Equal(releases, _process.Releases);
     }
 
     [Theory]
@@ -138,9 +163,13 @@ public sealed class IdleMemoryReleaseTests : IDisposable
 
         public long HeapBytes { get; set; }
 
+        public long GapBytes { get; set; }
+
         public long LargeBytes { get; set; }
 
         public bool AllowsPause { get; set; } = true;
+
+        public bool MayCompact { get; set; } = true;
 
         public int Releases { get; private set; }
 
