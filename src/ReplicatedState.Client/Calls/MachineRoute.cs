@@ -6,6 +6,9 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>The routing of calls to one machine: the preferred nodes, and the sessions with the machine's group.</summary>
 internal sealed class MachineRoute
 {
+    /// <summary>The former leader, a follower, and the leader that it names.</summary>
+    private const int CloseAttemptsMax = 3;
+
     private readonly CallEnvironment _environment;
     private readonly CancelledCalls[] _cancelledQueries;
 
@@ -18,11 +21,11 @@ internal sealed class MachineRoute
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
-        RefusedQueries = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
+        RefusedQueries = new CallWindow(environment.Options.TimeProvider, () => 1 + (CallWindow.Bytes / LargeResultBytes));
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(
-            OpenSessionAsync, session => _ = CloseSessionAsync(session, CancellationToken.None), environment.Options.TimeProvider);
+            OpenSessionAsync, (session, moves) => _ = CloseUnusedAsync(session, moves), environment.Options.TimeProvider);
         Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
@@ -61,7 +64,7 @@ internal sealed class MachineRoute
     /// <summary>Limits the number of commands to the capacity of the sessions.</summary>
     public CallWindow Turns { get; }
 
-    /// <summary>The room for retries of queries whose results a node has dropped.</summary>
+    /// <summary>Limits the number of retries of queries whose results a node has dropped.</summary>
     public CallWindow RefusedQueries { get; }
 
     /// <summary>The moving average of the results that are large enough for that. A refusal names no size. Updates may be lost.</summary>
@@ -127,6 +130,16 @@ internal sealed class MachineRoute
     {
         var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
         AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
+        outcome.Reply.Body.Dispose();
+    }
+
+    /// <summary>Looks for the leader, which may have changed since the session was used. Without one, the session expires.</summary>
+    private async Task CloseUnusedAsync(ulong session, int moves)
+    {
+        var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
+        var outcome = AttemptOutcome.Retry(TimeSpan.Zero);
+        for (int left = CloseAttemptsMax; left > 0 && outcome.RetryAfter == TimeSpan.Zero && Sessions.Moves == moves; left--)
+            outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
         outcome.Reply.Body.Dispose();
     }
 

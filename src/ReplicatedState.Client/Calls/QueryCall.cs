@@ -13,7 +13,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
-    private int _room;
+    private bool _hasTurn;
 
     /// <summary>Whether the call has made an attempt.</summary>
     public bool WasSent { get; set; }
@@ -60,24 +60,25 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     public void Finish()
     {
         _request = null;
-        if (_room > 0)
-            route.RefusedQueries.Return(_room);
-        _room = 0;
+        ReturnTurn();
     }
 
     /// <summary>A query whose result was dropped also waits behind the others of its kind. First attempts wait for nothing.</summary>
     public override async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
+        // After another drop, the turn rests with its query. That fits the window to a node that keeps less than usual.
+        if (!LagsInReading)
+            ReturnTurn();
         await base.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
-        if (!LagsInReading || _room > 0)
+        if (!LagsInReading)
             return;
-        int bytes = route.LargeResultBytes;
+        ReturnTurn();
 
         // Under a lasting overload, queries that waited to their end would all be sent too late.
         TimeSpan patience = Max(Remaining * 0.75, TimeSpan.Zero);
-        if (!await route.RefusedQueries.TryTakeAsync(bytes, patience, cancellationToken).ConfigureAwait(false))
+        _hasTurn = await route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
+        if (!_hasTurn)
             throw Expire();
-        _room = bytes;
     }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
@@ -120,4 +121,11 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     }
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply) => AttemptOutcome.Failed(Refusal.ToException(reply));
+
+    private void ReturnTurn()
+    {
+        if (_hasTurn)
+            route.RefusedQueries.Return(1);
+        _hasTurn = false;
+    }
 }

@@ -75,8 +75,12 @@ internal sealed class OpeningPolicy
     public void OnFailed()
     {
         long now = _time.GetTimestamp();
-        Volatile.Write(ref _failedAt, now);
-        Interlocked.CompareExchange(ref _failingSince, now, NotFailing);
+
+        // Failures that are far apart show no outage, and a client that dials so seldom needs no limit.
+        if (_time.GetElapsedTime(Interlocked.Exchange(ref _failedAt, now), now) > OutageBeforePause)
+            Volatile.Write(ref _failingSince, now);
+        else
+            Interlocked.CompareExchange(ref _failingSince, now, NotFailing);
     }
 
     /// <summary>An opening has succeeded. Any thread.</summary>

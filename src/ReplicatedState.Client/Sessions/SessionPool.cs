@@ -8,9 +8,9 @@ namespace ReplicatedState.Client.Sessions;
 /// the existing ones are full, and closed when they are unused.
 /// </summary>
 /// <param name="open">Opens a session with the group and returns its id.</param>
-/// <param name="close">Begins to close a session that is used no more.</param>
+/// <param name="close">Begins to close a session that is used no more. Gets its id, and the <see cref="Moves"/> of its cluster.</param>
 /// <param name="time">The client's clock.</param>
-internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, TimeProvider time)
+internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> close, TimeProvider time)
 {
     /// <summary>A further session is closed after it was unused for one to two of these.</summary>
     public static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
@@ -37,6 +37,9 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
 
     /// <summary>How many commands can be under way without being refused. Any thread.</summary>
     public int Capacity => Math.Min(CommandsMax, BusySessions * _results.Fitting);
+
+    /// <summary>How often the client has left its cluster. In the next one, an old id may be another client's. Any thread.</summary>
+    public int Moves { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Windows are narrow only while further sessions can be had. In a failover they would hold up all commands.</summary>
     private int Window => _sessions.Count < SessionsMax / 4 && !_hasOpeningFailed ? _results.Fitting : ClientSession.Window;
@@ -83,6 +86,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
     {
         if (slot.Session is not { } session)
             return;
+        int moves = Moves;
         lock (_gate)
         {
             if (resultBytes is { } bytes)
@@ -93,7 +97,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
         }
 
         using (DetachedFlow.Enter())
-            close(session.Id);
+            close(session.Id, moves);
     }
 
     /// <summary>Waits until all earlier commands of the slot's session have ended, but no longer than a delay.</summary>
@@ -150,6 +154,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
             foreach (ClientSession session in _sessions)
                 session.IsAbandoned = true;
             _sessions.Clear();
+            Moves++;
         }
     }
 
@@ -157,6 +162,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
     private void Trim()
     {
         List<ClientSession> unused;
+        int moves = Moves;
         lock (_gate)
         {
             ClientSession? first = _sessions.Find(static session => !session.IsRetired);
@@ -167,7 +173,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong> close, T
                 StopTrimming();
         }
 
-        unused.ForEach(session => close(session.Id));
+        unused.ForEach(session => close(session.Id, moves));
     }
 
     private void StartTrimming()

@@ -15,6 +15,7 @@ public sealed class CommandBurstTests : IAsyncLifetime, IAsyncDisposable
     private readonly List<(ulong Session, ulong Sequence, int Bytes)> _kept = [];
     private readonly ScriptedCluster _cluster;
     private readonly TestClient _client;
+    private string _leader = "a:1";
     private ulong _expiredThrough;
     private int _refused;
 
@@ -22,6 +23,8 @@ public sealed class CommandBurstTests : IAsyncLifetime, IAsyncDisposable
     {
         _cluster = new ScriptedCluster(sent =>
         {
+            if (sent.Kind == ClientCallKind.CloseSession && sent.Address != _leader)
+                return Task.FromResult(Reply.NotLeader(_leader));
             if (sent.Kind != ClientCallKind.Command)
                 return Task.FromResult(sent.Kind == ClientCallKind.OpenSession ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
             var reply = new TaskCompletionSource<EndpointReply>();
@@ -125,6 +128,18 @@ public sealed class CommandBurstTests : IAsyncLifetime, IAsyncDisposable
         await AnswerAsync(Begin(1, resultBytes: 1));
 
         Assert.Equal((1, 5), (_refused, _cluster.SessionsOpened));
+    }
+
+    [Fact]
+    public async Task The_sessions_of_a_burst_are_closed_at_the_next_leader()
+    {
+        await AnswerAsync(Begin(8, Large));
+        await AnswerAsync(Begin(LargeAtOnce, Large));
+        _leader = "c:1";
+
+        _client.Time.Advance(TimeSpan.FromSeconds(30));
+
+        await TestClient.UntilAsync(() => _cluster.Log.Count(sent => sent is { Kind: ClientCallKind.CloseSession, Address: "c:1" }) == 3);
     }
 
     [Fact]

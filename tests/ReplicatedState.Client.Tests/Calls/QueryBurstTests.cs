@@ -55,6 +55,28 @@ public sealed class QueryBurstTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task Smaller_results_widen_the_window_for_retries_that_wait_already()
+    {
+        await BeginAsync(5 * Fitting);
+
+        await AnswerAllAsync(static () => Reply.Ok(new string('r', 5000)));
+
+        Assert.Equal(4 * Fitting, _retries.Count);
+    }
+
+    [Theory]
+    [InlineData(ReplyStatus.NoLeader, null, Fitting)]
+    [InlineData(ReplyStatus.Overloaded, ClientProtocol.SlowClient, 0)]
+    public async Task A_retry_that_fails_keeps_its_turn_only_if_its_result_was_dropped(ReplyStatus status, string? message, int admitted)
+    {
+        await BeginAsync(2 * Fitting);
+
+        await AnswerAllAsync(() => new EndpointReply { Status = status, Message = message });
+
+        Assert.Equal(admitted, _retries.Count);
+    }
+
+    [Fact]
     public async Task First_attempts_and_retries_for_other_reasons_do_not_wait_behind_them()
     {
         await BeginAsync(2 * Fitting);
@@ -76,6 +98,13 @@ public sealed class QueryBurstTests : IAsyncLifetime, IAsyncDisposable
         OverloadedException refusal = await Assert.ThrowsAsync<OverloadedException>(() => late.WaitAsync(TimeSpan.FromSeconds(30)));
         Assert.Equal((ClientProtocol.SlowClient, Fitting), (refusal.Message, _retries.Count));
     }
+
+    private Task AnswerAllAsync(Func<EndpointReply> reply) => Task.Run(() =>
+    {
+        while (_retries.TryDequeue(out TaskCompletionSource<EndpointReply>? retry))
+            retry.SetResult(reply());
+        _client.Time.Advance(TimeSpan.FromMilliseconds(1));
+    });
 
     /// <summary>Begins queries, and lets their first delay pass. Without the test's context, the timers continue them at once.</summary>
     private Task<Task[]> BeginAsync(int count, bool inPages = false) => Task.Run(() =>

@@ -10,7 +10,7 @@ public sealed class SessionPoolTests
     private readonly SessionPool _pool;
     private ulong _opened;
 
-    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(++_opened), _closed.Add, _time);
+    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(++_opened), (id, _) => _closed.Add(id), _time);
 
     [Fact]
     public async Task All_sessions_but_the_first_are_closed_after_each_burst()
@@ -67,7 +67,7 @@ public sealed class SessionPoolTests
     public async Task Sessions_can_be_abandoned_while_another_thread_begins_to_open_one()
     {
         SessionPool? pool = null;
-        pool = new SessionPool(OpenAsync, static _ => { }, TimeProvider.System);
+        pool = new SessionPool(OpenAsync, static (_, _) => { }, TimeProvider.System);
 
         SessionSlot slot = await pool.TakeAsync(CancellationToken.None);
 

@@ -51,6 +51,19 @@ public sealed class OpeningPolicyTests
     }
 
     [Fact]
+    public void Two_failures_that_are_far_apart_are_no_outage()
+    {
+        var time = new FakeTimeProvider();
+        var policy = new OpeningPolicy(new ReplicatedStateClientOptions { TimeProvider = time });
+        policy.OnFailed();
+        time.Advance(TimeSpan.FromHours(1));
+
+        policy.OnFailed();
+
+        Assert.False(policy.RepeatsFailure);
+    }
+
+    [Fact]
     public async Task A_command_for_a_node_that_is_long_down_ends_unsent_without_waiting_for_the_next_opening()
     {
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
