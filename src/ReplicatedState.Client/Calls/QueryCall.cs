@@ -74,11 +74,9 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
             return;
         ReturnTurn();
 
-        // Under a lasting overload, queries that waited to their end would all be sent too late.
-        TimeSpan patience = Max(Remaining * 0.75, TimeSpan.Zero);
+        // First attempts pass the queue, so under a lasting load it may hardly move. The query then competes with them.
+        TimeSpan patience = Max(Remaining / 4, TimeSpan.Zero);
         _hasTurn = await route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
-        if (!_hasTurn)
-            throw Expire();
     }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)

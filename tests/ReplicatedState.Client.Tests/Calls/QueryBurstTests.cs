@@ -88,15 +88,15 @@ public sealed class QueryBurstTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_retry_whose_turn_comes_too_late_ends_with_the_refusal()
+    public async Task A_retry_that_has_waited_for_a_quarter_of_its_time_is_sent_without_a_turn()
     {
-        await BeginAsync(Fitting);
-        Task late = (await BeginAsync(1))[0];
+        await BeginAsync(Fitting + 1);
+        await Task.Run(() => _client.Time.Advance(TimeSpan.FromDays(2.4)));
+        Assert.Equal(Fitting, _retries.Count);
 
-        _client.Time.Advance(TimeSpan.FromDays(7.5));
+        _client.Time.Advance(TimeSpan.FromDays(0.1));
 
-        OverloadedException refusal = await Assert.ThrowsAsync<OverloadedException>(() => late.WaitAsync(TimeSpan.FromSeconds(30)));
-        Assert.Equal((ClientProtocol.SlowClient, Fitting), (refusal.Message, _retries.Count));
+        await TestClient.UntilAsync(() => _retries.Count == Fitting + 1);
     }
 
     private Task AnswerAllAsync(Func<EndpointReply> reply) => Task.Run(() =>
