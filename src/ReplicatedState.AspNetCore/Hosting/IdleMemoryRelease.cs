@@ -87,7 +87,7 @@ internal sealed partial class IdleMemoryRelease(
     private (long Small, long Large) MeasureHeap()
     {
         long all = process.HeapBytes;
-        if (all <= HeapBytesLimit || all > GarbageTimesMax * HeapBytesLimit)
+        if (all + (process.GapBytes / GapBytesDivisor) <= HeapBytesLimit || all > GarbageTimesMax * HeapBytesLimit)
             return (all, 0);
         long large = process.MeasureLargeBytes();
         return (process.HeapBytes - large, large);

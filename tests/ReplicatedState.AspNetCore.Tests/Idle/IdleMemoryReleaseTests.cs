@@ -114,6 +114,16 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         Assert.Equal(releases, _process.Releases);
     }
 
+    [Fact]
+    public void Large_arrays_count_less_in_a_small_and_scattered_heap_too()
+    {
+        (_process.HeapBytes, _process.LargeBytes, _process.GapBytes) = (60L << 20, 40L << 20, 240L << 20);
+
+        _release.OnIntervalEnded();
+
+        Assert.Equal(1, _process.Releases);
+    }
+
     [Theory]
     [InlineData(4 << 10)]
     [InlineData(8 << 20)]
