@@ -94,6 +94,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
                 Kind = ClientCallKind.Command,
                 Machine = route.Machine,
                 Session = _slot.Session?.Id ?? 0,
+                Owner = _slot.Session,
                 Sequence = _slot.Sequence,
                 AcknowledgedUpTo = acknowledged,
                 IdempotencyKey = _key,

@@ -24,8 +24,7 @@ internal sealed class MachineRoute
         RefusedQueries = new CallWindow(environment.Options.TimeProvider, () => 1 + (CallWindow.Bytes / LargeResultBytes));
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
-        Sessions = new SessionPool(
-            OpenSessionAsync, (session, moves) => _ = CloseUnusedAsync(session, moves), environment.Options.TimeProvider);
+        Sessions = new SessionPool(OpenSessionAsync, CloseUnusedAsync, environment.Options.TimeProvider);
         Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
         Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
         Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
@@ -122,11 +121,11 @@ internal sealed class MachineRoute
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
     public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)
     {
-        foreach (ulong session in Sessions.TakeAll())
+        foreach (ClientSession session in Sessions.TakeAll())
             await CloseSessionAsync(session, cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task CloseSessionAsync(ulong session, CancellationToken cancellationToken)
+    private async Task CloseSessionAsync(ClientSession session, CancellationToken cancellationToken)
     {
         var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
         AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
@@ -134,18 +133,18 @@ internal sealed class MachineRoute
     }
 
     /// <summary>Looks for the leader, which may have changed since the session was used. Without one, the session expires.</summary>
-    private async Task CloseUnusedAsync(ulong session, int moves)
+    private async Task CloseUnusedAsync(ClientSession session)
     {
         var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
         var outcome = AttemptOutcome.Retry(TimeSpan.Zero);
-        for (int left = CloseAttemptsMax; left > 0 && outcome.RetryAfter == TimeSpan.Zero && Sessions.Moves == moves; left--)
+        for (int left = CloseAttemptsMax; left > 0 && outcome.RetryAfter == TimeSpan.Zero && !session.IsAbandoned; left--)
             outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
         outcome.Reply.Body.Dispose();
     }
 
     private async Task<ulong> OpenSessionAsync()
     {
-        var call = new SessionCall(_environment, this, ClientCallKind.OpenSession, session: 0);
+        var call = new SessionCall(_environment, this, ClientCallKind.OpenSession, session: null);
         AttemptOutcome outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
         if (outcome.RetryAfter is not null)
         {

@@ -88,13 +88,14 @@ internal abstract class RetriedCall(CallEnvironment environment)
     public async ValueTask<AttemptOutcome> AttemptAsync(CancellationToken cancellationToken)
     {
         await PrepareAsync(cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
         IClientEndpoint endpoint = Target;
         EndpointReply reply;
         try
         {
             reply = await SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException e) when (e.Message != PendingReply.CancelledUnsent)
         {
             MayHaveExecuted = true;
             throw;

@@ -1,7 +1,9 @@
+using ReplicatedState.Client.Sessions;
+
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>Opens or closes a session. Both can safely be repeated: an unused session expires.</summary>
-internal sealed class SessionCall(CallEnvironment environment, MachineRoute route, ClientCallKind kind, ulong session)
+internal sealed class SessionCall(CallEnvironment environment, MachineRoute route, ClientCallKind kind, ClientSession? session)
     : RetriedCall(environment)
 {
     public override TimeSpan Lifetime => Environment.Options.CallTimeout;
@@ -15,7 +17,8 @@ internal sealed class SessionCall(CallEnvironment environment, MachineRoute rout
         {
             Kind = kind,
             Machine = route.Machine,
-            Session = session,
+            Session = session?.Id ?? 0,
+            Owner = session,
             Timeout = AttemptTimeout,
             TimeoutInQueue = Remaining,
         },

@@ -5,6 +5,7 @@ namespace ReplicatedState.Client.Connections;
 // Calls that end without a reply: their callers cancel them, or their deadlines pass.
 internal sealed partial class CallStream
 {
+    private const string Overdue = "the node didn't answer in time";
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SweepIntervalMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
@@ -28,6 +29,7 @@ internal sealed partial class CallStream
     private bool _sweepsSoon;
     private int _watches;
     private int _abandoned;
+    private ulong _lastAbandoned;
 
     /// <summary>Whether a call was given up during the silence. Calls with short deadlines then add up to a long one.</summary>
     private bool _missesReply;
@@ -97,25 +99,32 @@ internal sealed partial class CallStream
 
     private void Cancel(PendingReply pending, CancellationToken token)
     {
-        bool isWithdrawn;
+        bool wasSent, isWithdrawn;
         lock (_gate)
         {
             if (!IsWaiting(pending))
                 return;
             Remove(pending.Id);
             NoteAbandoned(pending);
-            isWithdrawn = TryWithdraw(pending);
+            wasSent = WasSent(pending);
+            isWithdrawn = wasSent && TryWithdraw(pending);
         }
 
         if (isWithdrawn)
             _signal.Set();
-        pending.SettleCancelled(token);
+        if (wasSent)
+            pending.SettleCancelled(token);
+        else
+            pending.SettleCancelledUnsent(token);
     }
+
+    private bool WasSent(PendingReply pending) => pending.Id <= _outgoing.TakenThrough;
 
     /// <summary>Frees unsent calls that nobody waits for. While a node doesn't read, callers with short deadlines pile them up.</summary>
     private void NoteAbandoned(PendingReply pending)
     {
-        bool wasSent = pending.Id <= _outgoing.TakenThrough;
+        bool wasSent = WasSent(pending);
+        _lastAbandoned = Math.Max(_lastAbandoned, pending.Id);
         _missesReply |= (wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch;
 
         // A search passes all waiting calls, so it is made only after a share of them has ended.
@@ -164,8 +173,7 @@ internal sealed partial class CallStream
             {
                 PendingReply pending = Remove(id)!;
                 NoteAbandoned(pending);
-                // The call's bytes may still be queued and be sent later, so only Lost is correct.
-                pending.Settle(EndpointReply.Lost("the node didn't answer in time"));
+                pending.Settle(WasSent(pending) ? EndpointReply.Lost(Overdue) : EndpointReply.NotSent(Overdue));
             }
 
             _overdue.Clear();

@@ -29,7 +29,7 @@ internal sealed partial class CallStream
                 {
                     if (IsClosed)
                         return;
-                    message = _outgoing.Take();
+                    message = TakeWanted();
                     isLast = _retired;
                 }
 
@@ -49,7 +49,7 @@ internal sealed partial class CallStream
                 {
                     if (message.Length > _messageSizeMax)
                         Refuse(message);
-                    else
+                    else if (message.Length > 0)
                         await writer.WriteAsync(message).ConfigureAwait(false);
                 }
             }
@@ -61,6 +61,26 @@ internal sealed partial class CallStream
             if (e is not RpcException { Status.Detail.Length: 0 })
                 End(ConnectionFailure.Reason(e));
         }
+    }
+
+    /// <summary>Takes the next message without the calls that have ended in the queue: they were reported as not sent.</summary>
+    private WireMessage? TakeWanted()
+    {
+        if (_lastAbandoned <= _outgoing.TakenThrough)
+            return _outgoing.Take();
+        using WireMessage? all = _outgoing.Take();
+        if (all is null)
+            return null;
+        WireMessage wanted = WireMessage.Rent(all.Length);
+        var batch = new ProtoReader(all.Bytes);
+        for (int start = 0; batch.TryReadField(out _); start = batch.Position)
+        {
+            ClientRequestFields call = ClientRequestFields.Parse(batch.Bytes());
+            if (call.Kind == ClientProtocol.CancelKind || _pending.ContainsKey(call.Id))
+                all.Bytes[start..batch.Position].CopyTo(wanted.Append(batch.Position - start));
+        }
+
+        return wanted;
     }
 
     /// <summary>

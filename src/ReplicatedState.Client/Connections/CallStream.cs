@@ -199,8 +199,8 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
             IsRefused |= refusal != ReplyStatus.Ok;
             _endReason = reason;
-            foreach ((ulong id, PendingReply pending) in _pending)
-                pending.Settle(refusal != ReplyStatus.Ok ? refused : id > _outgoing.TakenThrough ? notSent : lost);
+            foreach (PendingReply pending in _pending.Values)
+                pending.Settle(refusal != ReplyStatus.Ok ? refused : WasSent(pending) ? lost : notSent);
             _pending.Clear();
             _watches = 0;
             _outgoing.Clear();

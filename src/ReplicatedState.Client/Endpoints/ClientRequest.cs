@@ -1,3 +1,5 @@
+using ReplicatedState.Client.Sessions;
+
 namespace ReplicatedState.Client;
 
 /// <summary>One attempt of a call, as an <see cref="IClientEndpoint"/> sends it.</summary>
@@ -49,13 +51,16 @@ public readonly struct ClientRequest
     public ReadOnlyMemory<byte> Payload { get; init; }
 
     /// <summary>
-    /// The maximum duration of this attempt. After it, the endpoint ends the attempt as <see cref="Delivery.Lost"/>. Zero or negative for
-    /// no limit.
+    /// The maximum duration of this attempt. After it, the endpoint ends the attempt as <see cref="Delivery.Lost"/>, or as
+    /// <see cref="Delivery.NotSent"/> if it never sends it. Zero or negative for no limit.
     /// </summary>
     public TimeSpan Timeout { get; init; }
 
     /// <summary>How long the attempt may last while results of earlier calls keep arriving; zero for only <see cref="Timeout"/>.</summary>
     internal TimeSpan TimeoutInQueue { get; init; }
+
+    /// <summary>The client's side of <see cref="Session"/>, which may be abandoned before the attempt has a stream.</summary>
+    internal ClientSession? Owner { get; init; }
 
     /// <summary>Paged queries: when this is cancelled, the node needn't run the query. The attempt still ends with its reply.</summary>
     internal CancellationToken Withdrawal { get; init; }

@@ -11,6 +11,9 @@ namespace ReplicatedState.Client;
 /// </remarks>
 public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolWorkItem
 {
+    /// <summary>The message of a cancellation that has kept the attempt from leaving this process.</summary>
+    internal const string CancelledUnsent = "The call was cancelled before it was sent.";
+
     private const int PooledMax = 8192;
     private ManualResetValueTaskSourceCore<bool> _core;
     private EndpointReply _reply;
@@ -68,6 +71,13 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     public void SettleCancelled(CancellationToken token)
     {
         _cancelled = new OperationCanceledException(token);
+        Finish();
+    }
+
+    /// <summary>Completes an attempt as cancelled that was not sent, and never will be.</summary>
+    internal void SettleCancelledUnsent(CancellationToken token)
+    {
+        _cancelled = new OperationCanceledException(CancelledUnsent, token);
         Finish();
     }
 

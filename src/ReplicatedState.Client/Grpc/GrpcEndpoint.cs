@@ -91,6 +91,10 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     {
         cancellationToken.ThrowIfCancellationRequested();
         CallStream? stream = Stream();
+
+        // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
+        if (request.Owner is { IsAbandoned: true })
+            return ValueTask.FromResult(EndpointReply.NotSent("the client has just moved to another cluster"));
         if (stream is not null && stream.TrySend(request, cancellationToken, out ValueTask<EndpointReply> reply))
             return reply;
 

@@ -8,9 +8,9 @@ namespace ReplicatedState.Client.Sessions;
 /// the existing ones are full, and closed when they are unused.
 /// </summary>
 /// <param name="open">Opens a session with the group and returns its id.</param>
-/// <param name="close">Begins to close a session that is used no more. Gets its id, and the <see cref="Moves"/> of its cluster.</param>
+/// <param name="close">Closes a session that is used no more, unless it is abandoned first.</param>
 /// <param name="time">The client's clock.</param>
-internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> close, TimeProvider time)
+internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Task> close, TimeProvider time)
 {
     /// <summary>A further session is closed after it was unused for one to two of these.</summary>
     public static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
@@ -26,20 +26,23 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
     private readonly ResultSizes _results = new();
     private readonly Lock _gate = new();
     private readonly List<ClientSession> _sessions = [];
+
+    /// <summary>These must be abandoned too: in the client's next cluster, their ids may be another client's.</summary>
+    private readonly List<ClientSession> _closing = [];
     private Task? _opening;
 
     /// <summary>Ends with the first attempt of the opening. A command that could do without the new session waits no longer.</summary>
     private TaskCompletionSource? _firstAttempt;
     private bool _hasOpeningFailed;
 
+    /// <summary>Whether the client has moved during the opening. Its reply may then come from the former cluster.</summary>
+    private bool _isOpeningAbandoned;
+
     /// <summary>Runs only while there are several sessions.</summary>
     private ITimer? _trimming;
 
     /// <summary>How many commands can be under way without being refused. Any thread.</summary>
     public int Capacity => Math.Min(CommandsMax, BusySessions * _results.Fitting);
-
-    /// <summary>How often the client has left its cluster. In the next one, an old id may be another client's. Any thread.</summary>
-    public int Moves { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Windows are narrow only while further sessions can be had. In a failover they would hold up all commands.</summary>
     private int Window => _sessions.Count < SessionsMax / 4 && !_hasOpeningFailed ? _results.Fitting : ClientSession.Window;
@@ -86,7 +89,6 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
     {
         if (slot.Session is not { } session)
             return;
-        int moves = Moves;
         lock (_gate)
         {
             if (resultBytes is { } bytes)
@@ -94,10 +96,11 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
             session.Finish(slot.Sequence);
             if (!session.IsRetired || !session.IsIdle || !_sessions.Remove(session) || !session.WasFull)
                 return;
+            _closing.Add(session);
         }
 
         using (DetachedFlow.Enter())
-            close(session.Id, moves);
+            _ = CloseAsync(session);
     }
 
     /// <summary>Waits until all earlier commands of the slot's session have ended, but no longer than a delay.</summary>
@@ -133,16 +136,16 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
         }
     }
 
-    /// <summary>Retires all sessions and returns their ids, so that they can be closed.</summary>
-    public ulong[] TakeAll()
+    /// <summary>Retires all sessions and returns them, so that they can be closed.</summary>
+    public ClientSession[] TakeAll()
     {
         lock (_gate)
         {
-            ulong[] ids = [.. _sessions.Select(session => session.Id)];
             foreach (ClientSession session in _sessions)
                 session.IsRetired = true;
+            _closing.AddRange(_sessions);
             StopTrimming();
-            return ids;
+            return [.. _sessions];
         }
     }
 
@@ -151,10 +154,10 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
     {
         lock (_gate)
         {
-            foreach (ClientSession session in _sessions)
+            foreach (ClientSession session in _sessions.Concat(_closing))
                 session.IsAbandoned = true;
             _sessions.Clear();
-            Moves++;
+            _isOpeningAbandoned = true;
         }
     }
 
@@ -162,18 +165,25 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
     private void Trim()
     {
         List<ClientSession> unused;
-        int moves = Moves;
         lock (_gate)
         {
             ClientSession? first = _sessions.Find(static session => !session.IsRetired);
             unused = _sessions.FindAll(session => session != first && session is { IsRetired: false, IsIdle: true, WasUsed: false });
             _sessions.RemoveAll(unused.Contains);
+            _closing.AddRange(unused);
             _sessions.ForEach(static session => session.WasUsed = false);
             if (_sessions.Count(static session => !session.IsRetired) <= 1)
                 StopTrimming();
         }
 
-        unused.ForEach(session => close(session.Id, moves));
+        unused.ForEach(session => _ = CloseAsync(session));
+    }
+
+    private async Task CloseAsync(ClientSession session)
+    {
+        await close(session).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a session that stays open expires
+        lock (_gate)
+            _closing.Remove(session);
     }
 
     private void StartTrimming()
@@ -204,7 +214,7 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
                     $"The client has {SessionsMax} sessions with {ClientSession.Window} unanswered commands each, and can't open more: "
                     + "await replies before you send further commands.");
             opened = new TaskCompletionSource();
-            _opening = opened.Task;
+            (_opening, _isOpeningAbandoned) = (opened.Task, false);
             _firstAttempt = attempted = new TaskCompletionSource();
         }
 
@@ -224,7 +234,8 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Action<ulong, int> clo
             ulong id = await opening.ConfigureAwait(false);
             lock (_gate)
             {
-                _sessions.Add(new ClientSession(id));
+                if (!_isOpeningAbandoned)
+                    _sessions.Add(new ClientSession(id));
                 _hasOpeningFailed = false;
                 if (_sessions.Count > 1)
                     StartTrimming();

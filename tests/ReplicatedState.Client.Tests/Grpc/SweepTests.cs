@@ -44,9 +44,9 @@ public sealed class SweepTests : IDisposable
         Pass(9_990);
         Assert.Equal(0, _time.Callbacks);
         Pass(10);
-        await AssertLostAsync(early);
+        await AssertOverdueAsync(early);
         Pass(10_000);
-        await AssertLostAsync(late);
+        await AssertOverdueAsync(late);
         Pass(120_000);
 
         Assert.Equal((2, 0), (_time.Callbacks, _silences));
@@ -60,7 +60,7 @@ public sealed class SweepTests : IDisposable
         Task<EndpointReply> query = Send(ClientCallKind.Query, timeoutMs: 300);
 
         Pass(400);
-        await AssertLostAsync(query);
+        await AssertOverdueAsync(query);
         int callbacks = _time.Callbacks;
         Pass(30_000);
 
@@ -107,8 +107,8 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(1, _silences);
     }
 
-    private static async Task AssertLostAsync(Task<EndpointReply> call) =>
-        Assert.Equal(Delivery.Lost, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
+    private static async Task AssertOverdueAsync(Task<EndpointReply> call) =>
+        Assert.Equal(Delivery.NotSent, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
 
     private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default)
     {

@@ -6,14 +6,16 @@ namespace ReplicatedState.Client.Tests.Sessions;
 public sealed class SessionPoolTests
 {
     private readonly FakeTimeProvider _time = new();
-    private readonly List<ulong> _closed = [];
+    private readonly List<ClientSession> _closing = [];
     private readonly SessionPool _pool;
     private ulong _opened;
 
-    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(++_opened), (id, _) => _closed.Add(id), _time);
+    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(++_opened), CloseAsync, _time);
+
+    private ulong[] Closed => [.. _closing.Select(session => session.Id)];
 
     [Fact]
-    public async Task All_sessions_but_the_first_are_closed_after_each_burst()
+    public async Task All_sessions_but_the_first_areClosed_after_each_burst()
     {
         for (int burst = 0; burst < 2; burst++)
         {
@@ -21,8 +23,8 @@ public sealed class SessionPoolTests
             _time.Advance(2 * SessionPool.TrimInterval);
         }
 
-        Assert.Equal([2, 3, 4, 5], _closed);
-        Assert.Equal([1], _pool.TakeAll());
+        Assert.Equal([2, 3, 4, 5], Closed);
+        Assert.Equal(1UL, Assert.Single(_pool.TakeAll()).Id);
     }
 
     [Fact]
@@ -32,11 +34,11 @@ public sealed class SessionPoolTests
         slots[..^1].ForEach(slot => _pool.Return(slot));
 
         _time.Advance(10 * SessionPool.TrimInterval);
-        Assert.Equal([2], _closed);
+        Assert.Equal([2], Closed);
 
         _pool.Return(slots[^1]);
         _time.Advance(SessionPool.TrimInterval);
-        Assert.Equal([2, 3], _closed);
+        Assert.Equal([2, 3], Closed);
     }
 
     [Fact]
@@ -48,38 +50,58 @@ public sealed class SessionPoolTests
             _time.Advance(SessionPool.TrimInterval);
         }
 
-        Assert.Equal((2UL, 0), (_opened, _closed.Count));
+        Assert.Equal((2UL, 0), (_opened, _closing.Count));
     }
 
     [Fact]
-    public async Task Sessions_of_a_cluster_that_the_client_has_left_are_not_closed()
+    public async Task Sessions_of_a_cluster_that_the_client_has_left_are_notClosed()
     {
         (await FillAsync(sessions: 2)).ForEach(slot => _pool.Return(slot));
 
         _pool.Abandon();
         _time.Advance(2 * SessionPool.TrimInterval);
 
-        Assert.Empty(_closed);
+        Assert.Empty(Closed);
+    }
+
+    [Fact]
+    public async Task A_session_that_is_beingClosed_is_abandoned_with_the_others()
+    {
+        (await FillAsync(sessions: 2)).ForEach(slot => _pool.Return(slot));
+        _time.Advance(2 * SessionPool.TrimInterval);
+
+        _pool.Abandon();
+
+        Assert.True(Assert.Single(_closing).IsAbandoned);
     }
 
     /// <summary>An opening takes the lock of the cluster's pin, and a move to another cluster abandons the sessions under it.</summary>
     [Fact]
-    public async Task Sessions_can_be_abandoned_while_another_thread_begins_to_open_one()
+    public async Task A_session_is_not_used_if_another_thread_has_moved_the_client_during_its_opening()
     {
         SessionPool? pool = null;
-        pool = new SessionPool(OpenAsync, static (_, _) => { }, TimeProvider.System);
+        pool = new SessionPool(OpenAsync, CloseAsync, TimeProvider.System);
 
         SessionSlot slot = await pool.TakeAsync(CancellationToken.None);
 
-        Assert.Equal(7UL, slot.Session!.Id);
+        Assert.Equal(2UL, slot.Session!.Id);
 
         Task<ulong> OpenAsync()
         {
+            if (++_opened > 1)
+                return Task.FromResult(_opened);
             var mover = new Thread(pool!.Abandon);
             mover.Start();
             Assert.True(mover.Join(TimeSpan.FromSeconds(30)));
-            return Task.FromResult(7UL);
+            return Task.FromResult(_opened);
         }
+    }
+
+    /// <summary>The cluster never answers.</summary>
+    private Task CloseAsync(ClientSession session)
+    {
+        _closing.Add(session);
+        return new TaskCompletionSource().Task;
     }
 
     private async Task<List<SessionSlot>> FillAsync(int sessions)
