@@ -21,7 +21,7 @@ if (steps.Length == 0)
 
 Cluster[] clusters = [.. args[4..].Select(Cluster.Parse)];
 var table = new Table(clusters);
-var ratios = new Ratios(clusters, baseline: "dotnext");
+var ratios = new Ratios(clusters, Environment.GetEnvironmentVariable("BASELINE") is { Length: > 0 } baseline ? baseline : "dotnext");
 Dictionary<Cluster, long> firstMemory = [];
 foreach (Cluster cluster in clusters)
 {

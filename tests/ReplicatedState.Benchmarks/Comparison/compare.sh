@@ -4,6 +4,7 @@
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
 # WRITERS=16 adds clients that write during the rows of reads, and FOLLOWER=1 sends the reads to a follower.
+# BASELINE names the system that the ratios compare with, instead of dotnext.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
 # direct (journal, with a session in place of the client) and unsynced (tcp, acknowledging before it syncs).
 set -euo pipefail
@@ -13,6 +14,7 @@ refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
 [[ ${BYTES:-256} =~ ^[1-9][0-9]{0,5}$ ]] || refuse 'BYTES is a number from 1 to 999999.'
+[[ -z ${BASELINE:-} || " $systems " == *" $BASELINE "* ]] || refuse 'BASELINE must be one of SYSTEMS.'
 [ -z "$(ss -Hltn 'sport >= :23700 and sport < :23820')" ] || refuse 'Another process listens on a port from 23700 to 23819. End it first.'
 [ -z "${PROFILE:-}" ] || perf stat -a -e cpu-clock true &>/dev/null || refuse 'PROFILE needs perf (apt-get install linux-perf), and root.'
 # Not /tmp, which may be in memory, where a sync costs nothing.
