@@ -188,21 +188,27 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken)
     {
-        // The opening of a session is shared, and has a lifetime of its own. A command that was queued has less left.
-        using CancellationTokenSource? limit = _wasQueued ? new(Max(Remaining, TimeSpan.Zero), Environment.Options.TimeProvider) : null;
-        using CancellationTokenSource? either =
-            limit is null ? null : CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
+        // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end, and its error.
+        if (!_wasQueued)
+            await route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
+        if (!route.Sessions.TryTake(out _slot))
+            await TakeSlotInTimeAsync(cancellationToken).ConfigureAwait(false);
+        if (Remaining <= TimeSpan.Zero)
+            throw Expire();
+    }
+
+    private async ValueTask TakeSlotInTimeAsync(CancellationToken cancellationToken)
+    {
+        using var limit = new CancellationTokenSource(Max(Remaining, TimeSpan.Zero), Environment.Options.TimeProvider);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
-            _slot = await route.Sessions.TakeAsync(either?.Token ?? cancellationToken).ConfigureAwait(false);
+            _slot = await route.Sessions.TakeAsync(either.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (limit is not null)
+        catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw Expire();
         }
-
-        if (Remaining <= TimeSpan.Zero)
-            throw Expire();
     }
 }

@@ -135,7 +135,7 @@ internal sealed class MachineChannel(
         if (outcome.RetryAfter is not null)
             outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
         if (outcome.Error is not { } error)
-            return new EventPage(outcome.Reply.Body, outcome.Reply.Group, outcome.Reply.Epoch) { Moves = call.Moves };
+            return call.PageOf(outcome.Reply);
 
         // A watch that has started retries at once. Where retries are off or limited, the call has not waited yet, so wait here.
         if (request.From.Group != 0)

@@ -38,10 +38,16 @@ internal sealed class WatchCall : RetriedCall
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
         Moves = Environment.Directory.Moves;
-        return _movesOfPosition is null || _movesOfPosition == Moves
-            ? ValueTask.CompletedTask
-            : throw new InvalidConsistencyException(
-                "The cluster was restored, recovered by force or replaced during the watch, so its position is void. Begin a new watch.");
+        return _movesOfPosition is null || _movesOfPosition == Moves ? ValueTask.CompletedTask : throw VoidPosition();
+    }
+
+    /// <summary>Returns the page of a reply, unless a move has overtaken the attempt: then the page may be the next cluster's.</summary>
+    public EventPage PageOf(in EndpointReply reply)
+    {
+        if (_movesOfPosition is null || _movesOfPosition == Environment.Directory.Moves)
+            return new EventPage(reply.Body, reply.Group, reply.Epoch) { Moves = Moves };
+        reply.Body.Dispose();
+        throw VoidPosition();
     }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken) => endpoint.SendAsync(
@@ -55,4 +61,7 @@ internal sealed class WatchCall : RetriedCall
         cancellationToken);
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply) => AttemptOutcome.Failed(Refusal.ToException(reply));
+
+    private static InvalidConsistencyException VoidPosition() =>
+        new("The cluster was restored, recovered by force or replaced during the watch, so its position is void. Begin a new watch.");
 }

@@ -27,7 +27,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     /// <summary>Raised before any call can reach the next cluster. Clients that share an endpoint factory move together.</summary>
     public event Action? Moving;
 
-    /// <summary>How often the client has moved to another cluster. Streams that were dialled before a move take no more calls.</summary>
+    /// <summary>Changes when a move to another cluster begins, and when it ends. Streams from before a change take no more calls.</summary>
     public int Moves => _moves;
 
     /// <summary>Notes an address that the client will try.</summary>
@@ -81,6 +81,9 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                         + "if that was undone, restart this client";
                 if (!MayMoveTo(named))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
+
+                // No stream takes calls between the two changes, or a new session could come from the former cluster.
+                _moves++;
                 Moving?.Invoke();
                 onMove(_identity, named);
                 (_identity, _members) = (named, []);

@@ -57,7 +57,7 @@ internal sealed class OpeningPolicy
     /// <summary>Whether the node is long down and has just failed again, so that calls get that failure without another opening.</summary>
     /// <remarks>
     /// The circuit breaker can't do this: while no node answers, each retry closes it. Nor may calls wait for the next opening: they would
-    /// miss other nodes, and a command that expired there would have an unknown outcome.
+    /// miss other nodes.
     /// </remarks>
     public bool RepeatsFailure => Volatile.Read(ref _failingSince) is not NotFailing and var since
         && _time.GetElapsedTime(since) >= OutageBeforePause

@@ -69,20 +69,19 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Ta
     /// <exception cref="ConsensusException">No session could be opened. The command was not executed.</exception>
     public async ValueTask<SessionSlot> TakeAsync(CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            if (TryTake(out SessionSlot slot))
-                return slot;
-
-            // Of several awaiters of one task, all but the first continue on the thread pool. A simulation must keep them on its thread.
-            Task own = Opening().ContinueWith(
-                static opening => opening.GetAwaiter().GetResult(),
-                cancellationToken,
-                TaskContinuationOptions.ExecuteSynchronously,
-                TaskScheduler.Default);
-            await own.ConfigureAwait(false);
-        }
+        SessionSlot slot;
+        while (!TryTake(out slot))
+            await WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
+        return slot;
     }
+
+    /// <summary>Waits for one opening, if no session has room. Others may take its slots first, or a move may void it.</summary>
+    /// <remarks>Of several awaiters of one task, all but the first continue on the thread pool. A simulation can't allow that.</remarks>
+    public Task WaitForOpeningAsync(CancellationToken cancellationToken) => Opening().ContinueWith(
+        static opening => opening.GetAwaiter().GetResult(),
+        cancellationToken,
+        TaskContinuationOptions.ExecuteSynchronously,
+        TaskScheduler.Default);
 
     /// <summary>Returns the slot of a call that has ended, with the size of its result if it has got one.</summary>
     public void Return(SessionSlot slot, int? resultBytes = null)

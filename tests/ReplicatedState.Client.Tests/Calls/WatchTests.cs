@@ -45,6 +45,22 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public async Task A_page_is_not_delivered_if_the_client_has_moved_to_another_cluster_during_its_request()
+    {
+        var second = new TaskCompletionSource<EndpointReply>();
+        int calls = 0;
+        var cluster = new ScriptedCluster(_ => ++calls == 1 ? Task.FromResult(Page(11, 0, (10, 0, "x"))) : second.Task);
+        await using var client = new TestClient(cluster);
+        Task watch = TakeAsync(client, EventPosition.First, 2);
+        await TestClient.UntilAsync(() => cluster.Log.Count == 2);
+
+        cluster.Move();
+        second.SetResult(Page(12, 0, (11, 0, "foreign")));
+
+        await Assert.ThrowsAsync<InvalidConsistencyException>(() => watch);
+    }
+
+    [Fact]
     public async Task A_watch_ends_when_the_application_stops_and_other_calls_still_work()
     {
         using var stopping = new CancellationTokenSource();

@@ -24,6 +24,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>Whether requests to open a session succeed without asking the script.</summary>
     public bool OpensSessions { get; set; } = true;
 
+    /// <summary>Tells the client that it moves to another cluster.</summary>
+    public Action Move { get; private set; } = static () => { };
+
     public IClientEndpoint Create(string address) => new Endpoint(this, address);
 
     private Task<EndpointReply> AnswerAsync(Sent sent)
@@ -34,9 +37,19 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
             : script(sent);
     }
 
-    private sealed class Endpoint(ScriptedCluster cluster, string address) : IClientEndpoint
+    private sealed class Endpoint(ScriptedCluster cluster, string address) : IRemoteEndpoint
     {
         public string Address { get; } = address;
+
+        public Action? OnSilence { get; set; }
+
+        public Action<string>? OnMembers { get; set; }
+
+        public Action? OnMove { set => cluster.Move = value!; }
+
+        public bool IsConnecting => false;
+
+        public bool IsDirect => false;
 
         public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
         {
@@ -47,6 +60,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
                 InPages = request.InPages,
                 Cursor = request.Cursor,
                 Page = request.Page,
+                Owner = request.Owner,
             };
             return new ValueTask<EndpointReply>(cluster.AnswerAsync(sent).WaitAsync(cancellationToken));
         }
@@ -54,6 +68,8 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
         public void Encourage()
         {
         }
+
+        public void EndCalls(string reason) => throw new NotSupportedException("No scripted node reports a silence.");
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -1,3 +1,5 @@
+using ReplicatedState.Client.Sessions;
+
 namespace ReplicatedState.Client.Tests.Scripted;
 
 /// <summary>One attempt as a node received it.</summary>
@@ -17,4 +19,6 @@ internal sealed record Sent(
     public ulong Cursor { get; init; }
 
     public uint Page { get; init; }
+
+    public ClientSession? Owner { get; init; }
 }

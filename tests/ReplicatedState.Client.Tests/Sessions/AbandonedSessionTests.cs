@@ -1,0 +1,40 @@
+using ReplicatedState.Client.Tests.Scripted;
+
+namespace ReplicatedState.Client.Tests.Sessions;
+
+/// <summary>The client moves to another cluster while calls are under way.</summary>
+public sealed class AbandonedSessionTests
+{
+    [Fact]
+    public async Task An_endpoint_can_tell_that_the_session_of_a_command_or_a_closing_was_abandoned()
+    {
+        var cluster = new ScriptedCluster(_ => Reply.Ok());
+        await using (var client = new TestClient(cluster))
+            await client.CommandAsync("a");
+
+        cluster.Move();
+
+        Assert.Equal(
+            [(ClientCallKind.Command, true), (ClientCallKind.CloseSession, true)],
+            cluster.Log.Skip(1).Select(sent => (sent.Kind, sent.Owner!.IsAbandoned)));
+    }
+
+    [Fact]
+    public async Task A_command_keeps_its_timeout_when_it_needs_a_second_opening()
+    {
+        TaskCompletionSource<EndpointReply>[] openings = [new(), new()];
+        int opened = 0;
+        var cluster = new ScriptedCluster(_ => openings[opened++].Task) { OpensSessions = false };
+        await using var client = new TestClient(cluster, options => options.CallTimeout = TimeSpan.FromSeconds(30));
+        Task command = client.CommandAsync("a");
+        client.Time.Advance(TimeSpan.FromSeconds(29));
+
+        cluster.Move();
+        openings[0].SetResult(Reply.Ok(index: 7));
+        await TestClient.UntilAsync(() => cluster.Log.Count == 2);
+        client.Time.Advance(TimeSpan.FromSeconds(1));
+
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => command.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.Empty(cluster.Commands);
+    }
+}
