@@ -31,12 +31,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
     {
         // The caller may be a thread of the node, which must not spend its time on opening a connection.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        IClientEndpoint? leader =
-            call.Kind == RequestKind.Page ? nodes.Client.EndpointAt(address) : nodes.Client.LeaderAt(address, call.Machine);
-        leader?.Encourage();
-        ValueTask<EndpointReply> sent = leader is not null
-            ? leader.SendAsync(RequestOf(call), CancellationToken.None)
-            : ValueTask.FromResult(EndpointReply.NotSent("its address can't be used"));
+        ValueTask<EndpointReply> sent = SendAsync(call, address);
         call.Payload.Release();
         EndpointReply reply = await sent.ConfigureAwait(false);
         if (reply.Delivery == Delivery.Answered && (call.InPages || call.Kind == RequestKind.Page))
@@ -48,11 +43,29 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         reply.Body.Dispose();
     }
 
+    private ValueTask<EndpointReply> SendAsync(NodeRequest call, string address)
+    {
+        try
+        {
+            IClientEndpoint? leader =
+                call.Kind == RequestKind.Page ? nodes.Client.EndpointAt(address) : nodes.Client.LeaderAt(address, call.Machine);
+            leader?.Encourage();
+            return leader is not null
+                ? leader.SendAsync(RequestOf(call), CancellationToken.None)
+                : ValueTask.FromResult(EndpointReply.NotSent("its address can't be used"));
+        }
+        catch (OutOfMemoryException)
+        {
+            return ValueTask.FromResult(EndpointReply.Lost("this node lacks memory")); // the call may be queued already
+        }
+    }
+
     private void TrackCursor(NodeRequest call, in EndpointReply reply, string address)
     {
         lock (_holders)
         {
-            if (reply is { Cursor: 0, Status: ReplyStatus.Ok })
+            // The leader keeps a result beyond its last page, which may be asked for again, until the client releases it.
+            if (call is { Kind: RequestKind.Page, Page: 0 })
                 _holders.Remove(call.Cursor);
             else if (reply.Cursor != 0 && _holders.TryAdd(reply.Cursor, address) && _holders.Count > CursorsMax)
                 _holders.RemoveAt(0);

@@ -1,4 +1,5 @@
 using ReplicatedState.AspNetCore;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Integration.Nodes.Placement;
 
@@ -121,6 +122,20 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
         Assert.Equal("1 shop", await shop.SignAsync());
         await Assert.ThrowsAsync<AccessDeniedException>(async () => await guest.WithIdempotencyKey("k").AddAsync());
         Assert.Equal(5000, await guest.LinesAsync(5000).CountAsync());
+    }
+
+    [Fact]
+    public async Task The_leader_releases_a_forwarded_result_that_was_read_to_its_end()
+    {
+        (int leader, int follower) = await StartAsync(static (_, consensus) => consensus.Advanced.EnableReadIndex = false);
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient visits = Trio.Connect(Trio.Balancer);
+
+        for (int query = 0; query < 10; query++)
+            Assert.Equal(5000, await visits.LinesAsync(5000).CountAsync());
+
+        // Nobody awaits a release, so the last ones may be under way. Waiting for none would only show that results expire.
+        Assert.InRange(Trio.Service<ReplicatedNode>(leader).Status.OpenResults, 0, 5);
     }
 
     private async Task<(int Leader, int Follower)> StartAsync(Action<int, ConsensusOptions>? configure = null)
