@@ -84,7 +84,9 @@ internal sealed class PeerDialler(
             peer.IsDown(node.Clock.MonotonicMs);
         else if (lane == Lane.Bulk)
             peer.EntryLaneBrokeAtMs = node.Clock.MonotonicMs;
-        if (!peer.Id.IsNone)
+
+        // Proxies close the idle lane for snapshots. That loses no entries, and a probe would repeat all that are under way.
+        if (!peer.Id.IsNone && lane != Lane.Snapshot)
             router.OnUnreachable(peer.Id);
     }
 

@@ -27,6 +27,29 @@ public sealed class SlowEntryLaneTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Fact]
+    public void The_end_of_the_lane_for_snapshots_causes_no_copies_of_entries()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        int frames = 0;
+        cluster.Network.TransmissionUs = static (_, bytes) => bytes > CommandBytes ? 200_000 : 0;
+        cluster.Network.Judge = (_, _, _, frame) =>
+        {
+            frames += frame.Length > CommandBytes ? 1 : 0;
+            return FrameFate.Arrives;
+        };
+        for (int i = 0; i < 5; i++)
+        {
+            cluster.Leader.Command(Tally.Add(new string('a', CommandBytes), 1));
+            cluster.RunFor(10);
+        }
+
+        cluster.Leader.Transport.Diallers.ForEach(dialler => dialler.OnDisconnected(Lane.Snapshot));
+        cluster.RunFor(10_000);
+
+        Assert.Equal(2 * 5, frames);
+    }
+
     [Theory]
     [InlineData("breaks")]
     [InlineData("loses")]

@@ -121,7 +121,7 @@ internal sealed class TestCluster
             Clock.AdvanceTo(Math.Max(next, Clock.NowUs));
         }
 
-        Clock.AdvanceTo(until);
+        Clock.AdvanceTo(Math.Max(until, Clock.NowUs)); // a test may let a turn take time
     }
 
     /// <summary>Waits until all running replicas have applied the same index, and compares their hashes there.</summary>
