@@ -156,8 +156,8 @@ public sealed partial class RaftCore
 
     private void OnReadIndexResponse(in Message m)
     {
-        // Answers arrive in the order of the requests, but some requests may have been lost on the way.
-        int forwarded = _forwardedReads.Count;
+        // Answers arrive in the order of the requests. The queue is searched only if some were lost or repeated.
+        int forwarded = _forwardedReads.TryPeek(out ForwardedRead oldest) && oldest.Context == m.Read ? 1 : _forwardedReads.Count;
         for (int i = 0; i < forwarded; i++)
         {
             ForwardedRead read = _forwardedReads.Dequeue();
