@@ -83,6 +83,16 @@ public sealed class Effects
         _arenaUsed = 0;
     }
 
+    /// <summary>Frees unused memory that a burst has left. The effects stay valid.</summary>
+    public void TrimExcess()
+    {
+        Excess.Trim(_sendNow);
+        Excess.Trim(_reads);
+        Excess.Trim(_readsFailed);
+        if (_arena.Length > Excess.KeptItems)
+            (_arena, _arenaUsed) = ([], 0);
+    }
+
     /// <summary>Exchanges the contents of two objects, so that taking effects copies nothing.</summary>
     internal void SwapWith(Effects other)
     {

@@ -150,6 +150,8 @@ internal sealed class RaftLog
         _handedLast = Last.Index;
     }
 
+    public void TrimExcess() => Excess.Trim(_pending);
+
     private long LogTimeAt(ulong index)
     {
         if (index > _handedLast)

@@ -65,6 +65,9 @@ internal sealed class FetchedEntries(GroupId group, Action<LogFetch> post)
         }
     }
 
+    /// <summary>Frees the entries that are here. A reader that still wants them fetches them again.</summary>
+    public void DropKept() => _kept.Clear();
+
     /// <summary>Forgets everything, because the log may hold other entries at these indexes from here on.</summary>
     public void Clear()
     {

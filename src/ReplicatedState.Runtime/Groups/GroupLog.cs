@@ -1,3 +1,4 @@
+using System.Numerics;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Persistence;
@@ -22,7 +23,7 @@ internal sealed class GroupLog : ILogReader
     private readonly long _bytesMax;
     private readonly FetchedEntries _fetched;
     private TermRuns _terms;
-    private Entry[] _ring = new Entry[64];
+    private Entry[] _ring = new Entry[BurstEnd.KeptItems];
     private ulong _cachedFirst;
     private long _cachedBytes;
     private ulong _written;
@@ -156,6 +157,15 @@ internal sealed class GroupLog : ILogReader
         _aging = (applied, nowMs + MemoryBudget.TrimIntervalMs);
     }
 
+    /// <summary>Shrinks a ring that is mostly empty, and drops fetched entries: their follower may have left.</summary>
+    public void TrimExcess()
+    {
+        int fitting = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(BurstEnd.KeptItems, 2 * CachedEntries));
+        if (fitting < _ring.Length)
+            Resize(fitting);
+        _fetched.DropKept();
+    }
+
     /// <summary>Releases all entries.</summary>
     public void Close()
     {
@@ -173,7 +183,7 @@ internal sealed class GroupLog : ILogReader
     {
         Invariant.Holds(entry.Index == LastIndex + 1, "entries are appended without gaps");
         if (CachedEntries == _ring.Length)
-            Grow();
+            Resize(2 * _ring.Length);
         entry.Retain();
         LastIndex++;
         Slot(LastIndex) = entry;
@@ -229,12 +239,12 @@ internal sealed class GroupLog : ILogReader
         slot = default;
     }
 
-    private void Grow()
+    private void Resize(int length)
     {
-        var larger = new Entry[_ring.Length * 2];
+        var resized = new Entry[length];
         for (ulong index = _cachedFirst; index <= LastIndex; index++)
-            larger[index & ((ulong)larger.Length - 1)] = Slot(index);
-        _ring = larger;
+            resized[index & ((ulong)length - 1)] = Slot(index);
+        _ring = resized;
     }
 
     private ref Entry Slot(ulong index) => ref _ring[index & ((ulong)_ring.Length - 1)];

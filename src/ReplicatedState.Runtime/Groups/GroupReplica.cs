@@ -113,8 +113,7 @@ internal sealed partial class GroupReplica
         Parts.Yielding.Look(nowMs);
         Parts.Handover.Look(nowMs);
         Parts.CommitWatch.Look(nowMs);
-        Parts.Log.OnTick(Parts.Machine.Applied, nowMs);
-        Parts.Payloads.OnTick(nowMs, _services.Memory.IsTight);
+        TrimBuffers(nowMs);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
         else if (Parts.CatchingUp.IsQuestionDue(nowMs) || Parts.FollowerReads.IsProbeDue(nowMs))

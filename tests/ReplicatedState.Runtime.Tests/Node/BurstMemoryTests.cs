@@ -2,6 +2,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
@@ -32,6 +33,40 @@ public sealed class BurstMemoryTests
         Assert.Equal(trims + 2, leader.Store.Trims);
         away.Start();
         cluster.RunUntil(() => away.Group()?.Applied == leader.Group()!.Applied);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_group_frees_the_buffers_of_a_burst_and_serves_the_next(bool hasLightLoad)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        for (int burst = 0; burst < 2; burst++)
+        {
+            Submit(() => cluster.Leader.Command(Tally.Add("a", 1)));
+            cluster.Nodes.ForEach(node => Submit(() => node.Query(Tally.TotalOf("a"))));
+            Assert.InRange(GroupArrays.Of(cluster.Leader).Sum(array => array.Bytes), Mebibyte, long.MaxValue);
+
+            for (long ms = 0; ms <= 3 * MemoryBudget.TrimIntervalMs; ms += 1000)
+            {
+                if (hasLightLoad)
+                    cluster.Run(Tally.Add("a", 1));
+                cluster.RunFor(1000);
+            }
+
+            Assert.All(
+                cluster.Nodes.Select(GroupArrays.Of),
+                arrays => Assert.True(arrays.Sum(array => array.Bytes) < 64 * 1024, string.Join('\n', arrays.Take(10))));
+        }
+
+        cluster.AssertReplicasBecomeEqual();
+
+        void Submit(Func<TestCall> call)
+        {
+            TestCall[] calls = [.. Enumerable.Range(0, 8000).Select(_ => call())];
+            cluster.RunUntil(() => calls.All(call => call.IsComplete));
+            Assert.All(calls, call => Assert.Equal(ReplyStatus.Ok, call.Status));
+        }
     }
 
     [Fact]

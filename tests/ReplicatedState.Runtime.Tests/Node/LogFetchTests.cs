@@ -74,6 +74,28 @@ public sealed class LogFetchTests : IDisposable
     }
 
     [Fact]
+    public void A_shrunk_cache_keeps_its_entries_and_drops_a_fetch_that_nobody_has_finished()
+    {
+        GroupLog log = Open(1, 1);
+        Persist burst = EntriesFrom(3, [.. Enumerable.Repeat(1UL, 1048)]);
+        log.Take(burst);
+        _store.Write(default, burst);
+        log.OnWritten(burst.Token, 1050);
+        log.Trim(applied: 1050, isTight: false);
+        log.Prefetch(1);
+        _fetches[0].Run(_store);
+        log.OnFetched(_fetches[0]);
+        Assert.True(log.Prefetch(1));
+
+        log.TrimExcess();
+
+        var entries = new Entry[64];
+        Assert.Equal(64, log.Read(987, entries, long.MaxValue));
+        Assert.Equal(Enumerable.Range(987, 64), entries.Select(entry => (int)entry.Index));
+        Assert.False(log.Prefetch(1));
+    }
+
+    [Fact]
     public void A_fetch_that_a_truncation_overtakes_never_shows_the_old_entries()
     {
         GroupLog log = Open(1, 1, 1);

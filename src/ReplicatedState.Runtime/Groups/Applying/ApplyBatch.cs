@@ -168,6 +168,17 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         _applied = default;
     }
 
+    /// <summary>Frees the room that a burst has left.</summary>
+    public void TrimExcess()
+    {
+        if (_replies.Capacity + _held.Capacity + _postponed.Capacity + Reads.Capacity <= BurstEnd.KeptItems)
+            return;
+        _replies.TrimExcess();
+        _held.TrimExcess();
+        _postponed.TrimExcess();
+        Reads.TrimExcess();
+    }
+
     /// <inheritdoc/>
     public override void Abandon(string why)
     {

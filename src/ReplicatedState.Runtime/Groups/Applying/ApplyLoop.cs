@@ -115,6 +115,13 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>Ends the calls of a batch that will not be finished. If the log couldn't be read, it was filled but never lent.</summary>
     public void Abandon(string why) => _batch.Abandon(why);
 
+    /// <summary>Frees the room that a burst has left, unless the worker may have the batch.</summary>
+    public void TrimExcess()
+    {
+        if (!_machine.IsLent)
+            _batch.TrimExcess();
+    }
+
     void IApplyObserver.OnApplied(ulong index, ulong term, in NodeReply reply)
     {
         // Only the shard completes calls: replies from the worker's thread are kept until the machine comes back.

@@ -15,6 +15,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// </remarks>
 internal sealed partial class PendingReads(NodeContext node, GroupId group, Completions completions)
 {
+    private const int SpareQueriesMax = 1024;
     private readonly List<ReadBatch> _asked = [];
     private readonly Stack<ReadBatch> _spare = new();
     private ReadBatch? _byQuorum;
@@ -166,6 +167,19 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     {
         batch.Clear();
         _spare.Push(batch);
+    }
+
+    /// <summary>Frees the spare batches if a burst has left many or large ones.</summary>
+    public void TrimExcess()
+    {
+        int room = 0;
+        foreach (ReadBatch spare in _spare)
+            room += spare.Queries.Capacity;
+        if (room <= SpareQueriesMax)
+            return;
+        _spare.Clear();
+        _spare.TrimExcess();
+        _asked.TrimExcess();
     }
 
     /// <summary>Ends the queries whose deadline has passed, or whose caller has left: they would hold their arguments until then.</summary>

@@ -14,7 +14,7 @@ internal sealed class ProposalWaiters(Completions completions)
     private const long SlowMs = 1000;
 
     private readonly Dictionary<CallIdentity, long> _slowPlaces = [];
-    private Waiter[] _ring = new Waiter[64];
+    private Waiter[] _ring = new Waiter[BurstEnd.KeptItems];
     private long _removed;
     private int _head;
     private int _count;
@@ -119,6 +119,15 @@ internal sealed class ProposalWaiters(Completions completions)
             if (At(0).Request is { } request)
                 completions.OutcomeUnknown(request, why);
         }
+    }
+
+    /// <summary>Frees the room that a burst has left, unless a call waits.</summary>
+    public void TrimExcess()
+    {
+        if (_count > 0 || _ring.Length == BurstEnd.KeptItems)
+            return;
+        (_ring, _head) = (new Waiter[BurstEnd.KeptItems], 0);
+        _slowPlaces.TrimExcess();
     }
 
     private void RemoveFirst()

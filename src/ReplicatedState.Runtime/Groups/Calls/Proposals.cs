@@ -119,6 +119,14 @@ internal sealed class Proposals(
         _arrived.Clear();
     }
 
+    /// <summary>Frees the room that a burst has left.</summary>
+    public void TrimExcess()
+    {
+        if (_arrived.Capacity > BurstEnd.KeptItems)
+            _arrived.TrimExcess();
+        waiters.TrimExcess();
+    }
+
     /// <summary>
     /// The role or the leader has changed. A call that waits on a former leader is completed by what is applied later, but it waits no
     /// longer than an election takes.
