@@ -27,7 +27,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// The maximum duration of a call, including all retries. A command also ends after half of <see cref="SessionTtl"/>. The default is
-    /// 30 s.
+    /// 30 s; at most 49 days count.
     /// </summary>
     public TimeSpan CallTimeout { get; set; } = TimeSpan.FromSeconds(30);
 

@@ -6,6 +6,12 @@ namespace ReplicatedState.Client.Calls;
 /// <param name="Retries">Retries calls after their first attempt.</param>
 internal sealed record CallEnvironment(ReplicatedStateClientOptions Options, EndpointDirectory Directory, RetryLoop Retries)
 {
+    /// <summary>Timers refuse 50 days, and <see cref="TimeSpan.MaxValue"/> is a common way to ask for no limit.</summary>
+    private static readonly TimeSpan CallTimeoutMax = TimeSpan.FromDays(49);
+
+    /// <summary>The longest duration of a call.</summary>
+    public TimeSpan CallTimeout => RetriedCall.Min(Options.CallTimeout, CallTimeoutMax);
+
     /// <summary>The timeout of an attempt of a call that has this much time left. It is positive, because zero means no limit.</summary>
     public TimeSpan AttemptTimeout(TimeSpan remaining) =>
         new(Math.Max(Math.Min(Options.AttemptTimeout.Ticks, remaining.Ticks), TimeSpan.TicksPerMillisecond));

@@ -25,7 +25,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
-    public override TimeSpan Lifetime { get; } = Min(environment.Options.CallTimeout, environment.Options.SessionTtl / 2);
+    public override TimeSpan Lifetime { get; } = Min(environment.CallTimeout, environment.Options.SessionTtl / 2);
 
     protected override PreferredEndpoint Preferred => route.Leader;
 

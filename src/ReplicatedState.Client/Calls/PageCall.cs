@@ -6,10 +6,7 @@ namespace ReplicatedState.Client.Calls;
 internal sealed class PageCall(CallEnvironment environment, IClientEndpoint node, ulong cursor, uint page) : RetriedCall(environment)
 {
     /// <summary>Shorter than a query's lifetime: if the node doesn't recover, no other node can answer.</summary>
-    public override TimeSpan Lifetime =>
-        Environment.Options.AttemptTimeout < Environment.Options.CallTimeout
-            ? Environment.Options.AttemptTimeout
-            : Environment.Options.CallTimeout;
+    public override TimeSpan Lifetime => Min(Environment.Options.AttemptTimeout, Environment.CallTimeout);
 
     protected override bool IsBoundToNode => true;
 

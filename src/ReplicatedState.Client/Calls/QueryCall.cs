@@ -21,7 +21,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     /// <summary>Whether the result is a sequence to be returned in pages.</summary>
     public bool InPages { get; set; }
 
-    public override TimeSpan Lifetime => Environment.Options.CallTimeout;
+    public override TimeSpan Lifetime => Environment.CallTimeout;
 
     public override IClientEndpoint Target
     {

@@ -6,7 +6,7 @@ namespace ReplicatedState.Client.Calls;
 internal sealed class SessionCall(CallEnvironment environment, MachineRoute route, ClientCallKind kind, ClientSession? session)
     : RetriedCall(environment)
 {
-    public override TimeSpan Lifetime => Environment.Options.CallTimeout;
+    public override TimeSpan Lifetime => Environment.CallTimeout;
 
     protected override PreferredEndpoint Preferred => route.Leader;
 

@@ -14,7 +14,7 @@ internal static class SharedReadCall
             || !environment.Admits(request, token)
             || !route.BeginsAtOwnNode(ConsistencyLevel.Linearizable))
             return null;
-        return reads.TryBegin(request.Written, RetriedCall.Min(options.AttemptTimeout, options.CallTimeout), token);
+        return reads.TryBegin(request.Written, RetriedCall.Min(options.AttemptTimeout, environment.CallTimeout), token);
     }
 
     [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]

@@ -27,7 +27,7 @@ internal sealed class WatchCall : RetriedCall
         Seen = seen;
     }
 
-    public override TimeSpan Lifetime => Environment.Options.CallTimeout;
+    public override TimeSpan Lifetime => Environment.CallTimeout;
 
     /// <summary>How often the client had moved to another cluster at the last attempt.</summary>
     public int Moves { get; private set; }

@@ -6,6 +6,17 @@ namespace ReplicatedState.Client.Tests.Calls;
 public sealed class RetryTests
 {
     [Fact]
+    public async Task Calls_with_the_longest_timeouts_are_retried()
+    {
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => ++attempts % 2 == 1 ? Reply.Lost() : Reply.Ok("done"));
+        await using var client = new TestClient(
+            cluster, options => options.CallTimeout = options.AttemptTimeout = options.SessionTtl = TimeSpan.MaxValue);
+
+        Assert.Equal(["done", "done"], [await client.QueryAsync("q"), await client.CommandAsync("c")]);
+    }
+
+    [Fact]
     public async Task A_query_that_a_lagging_node_could_not_answer_in_time_goes_to_another()
     {
         var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? Reply.Of(ReplyStatus.DeadlineExceeded) : Reply.Ok());
