@@ -13,7 +13,7 @@ namespace ReplicatedState.AspNetCore.Gateway;
 /// <param name="clock">The clock of the calls' deadlines.</param>
 internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, IClock clock)
 {
-    /// <summary>Several times the results that a node keeps. Only abandoned results accumulate, and the oldest are forgotten.</summary>
+    /// <summary>Several times the results that a node keeps. Only unreleased results accumulate, and the oldest are forgotten.</summary>
     private const int CursorsMax = 4096;
     private readonly OrderedDictionary<ulong, string> _holders = [];
 
@@ -65,9 +65,10 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         lock (_holders)
         {
             // The leader keeps a result beyond its last page, which may be asked for again, until the client releases it.
-            if (call is { Kind: RequestKind.Page, Page: 0 })
+            // One with further pages moves to the end, so that it isn't forgotten while it is read.
+            if (call.Kind == RequestKind.Page && (call.Page == 0 || reply.Cursor != 0))
                 _holders.Remove(call.Cursor);
-            else if (reply.Cursor != 0 && _holders.TryAdd(reply.Cursor, address) && _holders.Count > CursorsMax)
+            if (reply.Cursor != 0 && _holders.TryAdd(reply.Cursor, address) && _holders.Count > CursorsMax)
                 _holders.RemoveAt(0);
         }
     }
