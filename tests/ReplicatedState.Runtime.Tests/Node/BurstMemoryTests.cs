@@ -2,7 +2,6 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
-using ReplicatedState.Runtime.Tests.Recovery;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
@@ -36,9 +35,9 @@ public sealed class BurstMemoryTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_group_frees_the_buffers_of_a_burst_and_serves_the_next(bool hasLightLoad)
+    [InlineData(false, 64)]
+    [InlineData(true, 96)] // the cache holds 20 s of the load
+    public void A_group_frees_the_buffers_of_a_burst_and_serves_the_next(bool hasLightLoad, int kibibytesMax)
     {
         TestCluster cluster = TestCluster.Formed(3);
         for (int burst = 0; burst < 2; burst++)
@@ -47,16 +46,21 @@ public sealed class BurstMemoryTests
             cluster.Nodes.ForEach(node => Submit(() => node.Query(Tally.TotalOf("a"))));
             Assert.InRange(GroupArrays.Of(cluster.Leader).Sum(array => array.Bytes), Mebibyte, long.MaxValue);
 
-            for (long ms = 0; ms <= 3 * MemoryBudget.TrimIntervalMs; ms += 1000)
+            // A light load's commands overlap, so that one waits whenever the buffers shrink.
+            cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 60_000;
+            List<TestCall> light = [];
+            for (long ms = 0; ms <= 4 * MemoryBudget.TrimIntervalMs; ms += 100)
             {
                 if (hasLightLoad)
-                    cluster.Run(Tally.Add("a", 1));
-                cluster.RunFor(1000);
+                    light.Add(cluster.Leader.Command(Tally.Add("a", 1)));
+                cluster.RunFor(100);
             }
 
+            cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 100;
+            cluster.RunUntil(() => light.All(call => call is { IsComplete: true, Status: ReplyStatus.Ok }));
             Assert.All(
                 cluster.Nodes.Select(GroupArrays.Of),
-                arrays => Assert.True(arrays.Sum(array => array.Bytes) < 64 * 1024, string.Join('\n', arrays.Take(10))));
+                arrays => Assert.True(arrays.Sum(array => array.Bytes) < kibibytesMax * 1024, string.Join('\n', arrays.Take(10))));
         }
 
         cluster.AssertReplicasBecomeEqual();

@@ -38,7 +38,7 @@ internal sealed class ProposalWaiters(Completions completions)
         }
 
         if (_count == _ring.Length)
-            Grow();
+            Resize(2 * _ring.Length);
         At(_count++) = new Waiter(index, term, request);
     }
 
@@ -121,12 +121,12 @@ internal sealed class ProposalWaiters(Completions completions)
         }
     }
 
-    /// <summary>Frees the room that a burst has left, unless a call waits.</summary>
+    /// <summary>Frees the room that a burst has left, unless many calls wait.</summary>
     public void TrimExcess()
     {
-        if (_count > 0 || _ring.Length == BurstEnd.KeptItems)
+        if (_count > BurstEnd.KeptItems / 2 || _ring.Length == BurstEnd.KeptItems)
             return;
-        (_ring, _head) = (new Waiter[BurstEnd.KeptItems], 0);
+        Resize(BurstEnd.KeptItems);
         _slowPlaces.TrimExcess();
     }
 
@@ -145,12 +145,12 @@ internal sealed class ProposalWaiters(Completions completions)
         waiter = default;
     }
 
-    private void Grow()
+    private void Resize(int length)
     {
-        var larger = new Waiter[_ring.Length * 2];
+        var resized = new Waiter[length];
         for (int i = 0; i < _count; i++)
-            larger[i] = At(i);
-        _ring = larger;
+            resized[i] = At(i);
+        _ring = resized;
         _head = 0;
     }
 
