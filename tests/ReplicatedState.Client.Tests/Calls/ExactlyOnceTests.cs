@@ -5,6 +5,18 @@ namespace ReplicatedState.Client.Tests.Calls;
 /// <summary>The rules of client sessions (Raft dissertation 6.3): which commands can be retried, and which outcomes are reported.</summary>
 public sealed class ExactlyOnceTests
 {
+    [Theory]
+    [InlineData(PendingReply.CancelledUnsent, typeof(ClusterUnreachableException))]
+    [InlineData(null, typeof(CommandOutcomeUnknownException))]
+    public async Task A_retry_that_is_cut_off_makes_the_outcome_unknown_only_if_it_was_sent(string? cancellation, Type expected)
+    {
+        var cluster = new ScriptedCluster(
+            sent => sent.Address == "a:1" ? EndpointReply.NotSent("refused") : throw new OperationCanceledException(cancellation));
+        await using var client = new TestClient(cluster);
+
+        await Assert.ThrowsAsync(expected, () => client.KeyedCommandAsync("key", "a"));
+    }
+
     [Fact]
     public async Task A_command_whose_reply_was_lost_is_sent_again_under_the_same_session_and_sequence()
     {

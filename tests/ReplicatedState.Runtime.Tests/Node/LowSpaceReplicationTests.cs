@@ -1,3 +1,5 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -140,20 +142,15 @@ public sealed class LowSpaceReplicationTests
     }
 
     [Fact]
-    public void A_follower_without_space_tells_each_new_leader_at_once_where_its_log_ends()
+    public void A_follower_without_space_lets_one_probe_of_each_leader_pass()
     {
-        TestCluster cluster = SmallDisks.Formed(3);
-        TestNode full = cluster.Nodes.First(node => !node.Leads());
-        TestNode next = cluster.Nodes.Last(node => !node.Leads());
-        full.Space.Free = 999;
-        cluster.RunUntil(() => full.Running!.Status.IsSpaceLow);
-        cluster.Run(Tally.Add("a", 1));
-        cluster.RunFor(1000);
+        TestNode follower = SmallDisks.Formed(3).Nodes.First(node => !node.Leads());
+        var filter = new LowSpaceFilter(follower.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Core);
+        ulong[] terms = [5, 5, 6, 6, 5];
 
-        cluster.Leader.Carry(GroupOperationKind.TransferLeadership, next.Name);
-        cluster.RunFor(2000);
+        bool[] dropped = [.. terms.Select(term => filter.Drops(new Message { Kind = MessageKind.Append, Term = term, Log = new(100, 5) }))];
 
-        Assert.Equal(full.Group()!.LastIndex + 1, next.Group()!.Peers.Single(peer => peer.Name == full.Name).Next);
+        Assert.Equal([false, true, false, true, true], dropped);
     }
 
     [Fact]

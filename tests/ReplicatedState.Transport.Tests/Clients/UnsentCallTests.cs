@@ -33,7 +33,7 @@ public sealed class UnsentCallTests
         await Wait.UntilAsync(() => _node.Kept.Any(call => call.Sequence == 9), "the last command arrived");
         Assert.Equal([(3, bytes), (6, bytes), (9, bytes)], _node.Kept.Select(call => ((int)call.Sequence, call.Payload.Length)));
         Assert.Equal(Delivery.NotSent, (await calls[0]).Delivery);
-        await Assert.ThrowsAsync<OperationCanceledException>(() => calls[1]);
+        Assert.Equal(PendingReply.CancelledUnsent, (await Assert.ThrowsAsync<OperationCanceledException>(() => calls[1])).Message);
 
         Task<EndpointReply> SendAsync(int number) => endpoint.SendAsync(
             Command(number) with { Payload = new byte[bytes], Timeout = number % 3 == 1 ? Second : default },
@@ -54,15 +54,12 @@ public sealed class UnsentCallTests
         Assert.Equal(Delivery.Lost, (await call).Delivery);
     }
 
-    /// <summary>With the shorter attempts, the call's own time ends during a retry.</summary>
-    [Theory]
-    [InlineData(1000)]
-    [InlineData(600)]
-    public async Task A_command_that_expires_while_the_stream_opens_is_known_not_to_be_executed(int attemptMs)
+    [Fact]
+    public async Task A_command_that_expires_while_the_stream_opens_is_known_not_to_be_executed()
     {
         await using NodeHost host = await NodeHost.StartAsync(_node);
         ReplicatedStateClientOptions options = OptionsFor(host);
-        (options.CallTimeout, options.AttemptTimeout, options.TimeProvider) = (Second, Second * attemptMs / 1000, TimeProvider.System);
+        (options.CallTimeout, options.TimeProvider) = (Second, TimeProvider.System);
         await using var client = new ReplicatedStateClient(options);
         IStateMachineChannel channel = client.Machine().WithIdempotencyKey("key");
 
