@@ -1,6 +1,6 @@
 namespace ReplicatedState.Consensus;
 
-// The core reuses its buffers, so each grows to the largest burst. It has no clock that would say when a burst is over.
+// The core reuses its buffers, so each grows to the largest burst. The executor decides when a burst is over.
 public sealed partial class RaftCore
 {
     /// <summary>Frees unused memory that a burst has left. This changes no behaviour, but the next burst allocates again.</summary>

@@ -199,7 +199,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
             IsRefused |= refusal != ReplyStatus.Ok;
             _endReason = reason;
-            foreach (PendingReply pending in _pending.Values)
+            foreach ((_, PendingReply pending) in _pending)
                 pending.Settle(refusal != ReplyStatus.Ok ? refused : WasSent(pending) ? lost : notSent);
             _pending.Clear();
             _watches = 0;
