@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using ReplicatedState.Client.Sessions;
-using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Calls;
 
@@ -9,7 +8,7 @@ namespace ReplicatedState.Client.Calls;
 /// A call object whose first attempt succeeded is in its initial state, and is pooled. One that was retried is left to the garbage
 /// collector.
 /// </remarks>
-internal abstract class RetriedCall(CallEnvironment environment)
+internal abstract partial class RetriedCall(CallEnvironment environment)
 {
     /// <summary>Longer than an election, so that a client stays with its node while the group only changes leaders.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -80,6 +79,8 @@ internal abstract class RetriedCall(CallEnvironment environment)
     protected void Restart() => StartedAt = Environment.Options.TimeProvider.GetTimestamp();
 
     public static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+    protected static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 
     /// <summary>Makes one attempt and evaluates its reply.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call, or its lifetime is over.</exception>
@@ -161,147 +162,4 @@ internal abstract class RetriedCall(CallEnvironment environment)
     private AttemptOutcome Retry(TimeSpan? after) => after is { } wait && !(IsBoundToNode && wait >= Remaining)
         ? AttemptOutcome.Retry(wait)
         : AttemptOutcome.Failed(Expire());
-
-    /// <summary>Takes a reply that ends the call with success. Any other reply is left to <see cref="Evaluate"/>.</summary>
-    public bool TryAccept(in EndpointReply reply, IClientEndpoint endpoint)
-    {
-        if (reply is not { Delivery: Delivery.Answered, Status: ReplyStatus.Ok })
-            return false;
-        NoteResult(reply, endpoint);
-        return true;
-    }
-
-    /// <summary>Evaluates the reply to an attempt.</summary>
-    public AttemptOutcome Evaluate(in EndpointReply reply, IClientEndpoint endpoint)
-    {
-        int nodes = Environment.Directory.Count;
-        bool wasRedirected = _wasRedirected;
-        _wasRedirected = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.NotLeader };
-        LacksLeader = reply.Delivery != Delivery.Answered
-            || reply.Status is ReplyStatus.NoLeader or ReplyStatus.NotLeader or ReplyStatus.NodeStopped;
-        LacksRoom = reply is { Delivery: Delivery.Answered, Status: ReplyStatus.Overloaded or ReplyStatus.WindowExceeded };
-        LagsInReading = LacksRoom && reply.Message == ClientProtocol.SlowClient;
-        if (reply.Delivery != Delivery.Answered)
-        {
-            MayHaveExecuted |= reply.Delivery == Delivery.Lost;
-            Failures.NoteUnanswered(reply, endpoint);
-            if (wasRedirected)
-                ForgetRefusers();
-            Preferred.Leave(endpoint);
-            return RetryUnreached(nodes);
-        }
-
-        if (Refusal.IsResult(reply.Status))
-        {
-            NoteResult(reply, endpoint);
-            return reply.Status == ReplyStatus.Ok ? AttemptOutcome.Succeeded(reply) : AttemptOutcome.Failed(Refusal.ToException(reply));
-        }
-
-        Failures.NoteAnswered(reply, endpoint);
-        if (IsBoundToNode && reply.Status != ReplyStatus.Overloaded)
-            return AttemptOutcome.Failed(End(Failures.LastRefusal!));
-        if (Lifetime - Remaining >= Patience)
-            LosePatience();
-        switch (reply.Status)
-        {
-            case ReplyStatus.NotLeader:
-                if (Preferred.TryFollow(reply.LeaderAddress, endpoint))
-                    return Retry(_schedule.Redirected(nodes));
-                Preferred.Leave(endpoint);
-                return Retry(_schedule.OnAnotherNode(nodes));
-
-            case ReplyStatus.NodeStopped:
-            case ReplyStatus.Overloaded when reply.Message == ClientProtocol.Full:
-                Preferred.Leave(endpoint);
-                return Retry(_schedule.OnAnotherNode(nodes));
-
-            case ReplyStatus.MachineHalted
-                when IsLocal && Environment.Options.OwnNode is not null && endpoint == Environment.Directory.First:
-                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
-
-            case ReplyStatus.MachineHalted:
-            case ReplyStatus.Unauthenticated:
-                // Usually every node refuses until an operator acts, so waiting doesn't help. But one node alone may be the cause.
-                if (!IsLocal)
-                    LearnOwnMembers();
-                nodes = Environment.Directory.Count;
-                Preferred.Leave(endpoint);
-                return ++_refusers < nodes ? Retry(_schedule.OnAnotherNode(nodes)) : AttemptOutcome.Failed(End(Failures.LastRefusal!));
-
-            case ReplyStatus.AccessDenied:
-                // The address may have been given to a node of another cluster, which would deny every later call too.
-                Preferred.Leave(endpoint);
-                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
-
-            case ReplyStatus.NoLeader:
-            case ReplyStatus.StaleRead:
-                ForgetRefusers();
-                Preferred.Leave(endpoint);
-                return RetryLater();
-
-            case ReplyStatus.Overloaded:
-                // A full queue usually drains quickly. A node that stays overloaded may have lost its leadership because of it.
-                if (reply.Code != ReplyCodes.LeaderBusy && (_overloaded++ > 0 || endpoint != Preferred.Current))
-                    Preferred.Leave(endpoint);
-                return RetryLater();
-
-            case ReplyStatus.DeadlineExceeded:
-                // The node didn't get to the call, for example because it lags behind. Another one may.
-                Preferred.Leave(endpoint);
-                return RetryLater();
-
-            case ReplyStatus.OutcomeUnknown:
-                MayHaveExecuted = true;
-                return RetryLater();
-
-            case ReplyStatus.SessionExpired:
-            case ReplyStatus.AlreadyAcknowledged:
-            case ReplyStatus.WindowExceeded:
-                return EvaluateSession(reply);
-
-            default:
-                return AttemptOutcome.Failed(End(Failures.LastRefusal!));
-        }
-    }
-
-    protected virtual void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
-    {
-        Seen?.Note(reply);
-        Cancelled?.NoteResult();
-        Preferred.NoteResult();
-        AnsweredBy = endpoint;
-    }
-
-    protected static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
-
-    /// <summary>During an election, a call meets the same refusing node again and again, although the others will answer.</summary>
-    private void ForgetRefusers()
-    {
-        if (Lifetime - Remaining < Patience)
-            _refusers = 0;
-    }
-
-    /// <summary>The delays that grew at the own node say nothing about the other members.</summary>
-    private void LosePatience()
-    {
-        LearnOwnMembers();
-        if (Environment.Options.OwnNode is not null && !_hasLostPatience)
-            _schedule.RestartDelays();
-        _hasLostPatience = true;
-    }
-
-    /// <summary>A node's own client knows only that node until it needs another.</summary>
-    private void LearnOwnMembers()
-    {
-        if (Environment.Options.OwnNode is { } own)
-            Environment.Directory.Learn(own.Members);
-    }
-
-    private AttemptOutcome RetryUnreached(int nodes)
-    {
-        TimeSpan? after = _schedule.OnAnotherNode(nodes);
-        if (after > TimeSpan.Zero)
-            Environment.Directory.ResetBackoffs();
-        return Retry(after);
-    }
 }

@@ -12,6 +12,7 @@ namespace ReplicatedState.Client;
 public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolWorkItem
 {
     /// <summary>The message of a cancellation that has kept the attempt from leaving this process.</summary>
+    /// <remarks>It has no exception type of its own, because it reaches callers, whose tests may expect the exact type.</remarks>
     internal const string CancelledUnsent = "The call was cancelled before it was sent.";
 
     private const int PooledMax = 8192;

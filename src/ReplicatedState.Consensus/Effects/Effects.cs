@@ -13,18 +13,12 @@ namespace ReplicatedState.Consensus;
 /// </remarks>
 public sealed class Effects
 {
-    private const int ArenaKeptMax = 4096;
-
-    /// <summary>After so many effects without entries, the bursts that have enlarged the arena are over.</summary>
-    private const int ClearsAtRest = 64;
-
     private List<Message> _sendNow = [];
     private List<ConfirmedRead> _reads = [];
     private List<ReadContext> _readsFailed = [];
     private List<SnapshotNeed> _snapshotNeeds = [];
-    private Entry[] _arena = new Entry[64];
+    private Entry[] _arena = new Entry[Excess.KeptItems];
     private int _arenaUsed;
-    private int _clearsWithoutEntries;
 
     /// <summary>The next operation for the persist queue; null where there is nothing to write.</summary>
     public Persist? Persist { get; internal set; }
@@ -76,9 +70,6 @@ public sealed class Effects
         SoftState = null;
         ConfigurationChanged = null;
         LostEntries = null;
-        _clearsWithoutEntries = _arenaUsed == 0 ? Math.Min(_clearsWithoutEntries + 1, ClearsAtRest) : 0;
-        if (_arena.Length > ArenaKeptMax && _clearsWithoutEntries == ClearsAtRest)
-            _arena = new Entry[64];
         Array.Clear(_arena, 0, _arenaUsed);
         _arenaUsed = 0;
     }

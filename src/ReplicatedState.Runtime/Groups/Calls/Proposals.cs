@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
@@ -224,7 +223,7 @@ internal sealed class Proposals(
         if (_batch.Length < count)
             _batch = new ProposalData[Math.Max(count, node.Options.Raft.ReplicationBatchSize)];
         for (int i = 0; i < count; i++)
-            _batch[i] = Encode(_arrived[from + i]);
+            _batch[i] = CallEntries.Encode(_arrived[from + i], payloads);
         ProposeResult result = core.Propose(_batch.AsSpan(0, count));
 
         // If the core accepted the entries, it holds references of its own.
@@ -266,38 +265,6 @@ internal sealed class Proposals(
         }
 
         _own.Clear();
-    }
-
-    /// <summary>Builds the entry's payload. A command's header names its caller and identifies a repetition.</summary>
-    private ProposalData Encode(NodeRequest request)
-    {
-        switch (request.Kind)
-        {
-            case RequestKind.OpenSession:
-                return new ProposalData(EntryKind.OpenSession, Payload.Empty);
-            case RequestKind.CloseSession:
-                {
-                    Payload payload = payloads.Reserve(CloseSessionPayload.Size(request.Session), out Span<byte> room);
-                    CloseSessionPayload.Write(room, request.Session);
-                    return new ProposalData(EntryKind.CloseSession, payload);
-                }
-
-            default:
-                {
-                    var header = new CommandHeader
-                    {
-                        Session = request.Session,
-                        Sequence = request.Sequence,
-                        AcknowledgedUpTo = request.AcknowledgedUpTo,
-                        IdempotencyKey = request.IdempotencyKey.Span,
-                        Caller = request.Caller,
-                    };
-                    Payload payload = payloads.Reserve(header.Size + request.Payload.Length, out Span<byte> room);
-                    int headerSize = header.Write(room);
-                    request.Payload.Span.CopyTo(room[headerSize..]);
-                    return new ProposalData(EntryKind.Command, payload);
-                }
-        }
     }
 
     private string? CodeOf(BusyReason reason) =>
