@@ -6,7 +6,9 @@ namespace ReplicatedState.Consensus;
 public sealed partial class RaftCore
 {
     private long _stalledAtMs;
-    private bool _hasRestartedCheck;
+
+    /// <summary>Whether a stall has set the election timer back since it was last started.</summary>
+    private bool _hasExtendedWait;
 
     /// <summary>
     /// Reports that the node didn't run, or that its monotonic clock stood still. Call it with the new <see cref="Clock"/>, before any
@@ -16,7 +18,8 @@ public sealed partial class RaftCore
     /// Every stall voids the lease and the freshness of the state, however short it was.
     /// A stall of more than half of <see cref="CoreConfig.ElectionTicksMin"/> also affects leadership. A leader sends heartbeats at once,
     /// and its quorum has <see cref="CoreConfig.ElectionTicksMin"/> to answer them, counted from the first of several stalls. Any other
-    /// node waits at least two heartbeat intervals before it campaigns, so that it hears a healthy leader first.
+    /// node waits at least two heartbeat intervals before it campaigns, so that it hears a healthy leader first. It extends each wait
+    /// only once.
     /// </remarks>
     /// <param name="missedTicks">The number of ticks that were missed, 0 or more. The core doesn't make up for them.</param>
     public void OnClockStall(int missedTicks)
@@ -31,16 +34,18 @@ public sealed partial class RaftCore
         Trace(TransitionKind.ClockStalled);
         if (_role != RaftRole.Leader)
         {
-            // The timer isn't reset, but set back until two heartbeats before its end. On an overloaded machine that stalls again and
+            // The timer is set back until two heartbeats before its end, and only once: on an overloaded machine that stalls again and
             // again, some node must still campaign.
-            _electionElapsed = Math.Clamp(_electionTimeoutTicks - (2 * _config.HeartbeatTicks) - 1, 0, _electionElapsed);
+            int latest = Math.Max(0, _electionTimeoutTicks - (2 * _config.HeartbeatTicks) - 1);
+            if (_electionElapsed > latest && !_hasExtendedWait)
+                (_electionElapsed, _hasExtendedWait) = (latest, true);
             return;
         }
 
         // Only once between two checks. They also abort transfers, so stalls must not put them off for ever.
-        if (!_hasRestartedCheck)
+        if (!_hasExtendedWait)
         {
-            _hasRestartedCheck = true;
+            _hasExtendedWait = true;
             _electionElapsed = 0;
             for (int i = 0; i < _progress.Count; i++)
                 _progress[i].RecentlyActive = false;

@@ -102,7 +102,7 @@ public sealed partial class RaftCore
 
         if (!isPreVote)
         {
-            _electionElapsed = 0;
+            RestartWait();
             _vote = m.From;
             Trace(TransitionKind.VoteGranted, m.From, m.Log);
         }

@@ -146,7 +146,7 @@ public sealed partial class RaftCore
         Invariant.Holds(_role != RaftRole.Leader, "a term has at most one leader");
         if (_role != RaftRole.Follower)
             BecomeFollower(_term, m.From);
-        _electionElapsed = 0;
+        RestartWait();
         _isRemoved = false;
         PromiseTo(m.From);
         SetLeader(m.From);

@@ -84,8 +84,7 @@ public sealed partial class RaftCore
         MeasureKeepingUp();
         if (_electionElapsed >= _config.ElectionTicksMin)
         {
-            _electionElapsed = 0;
-            _hasRestartedCheck = false;
+            RestartWait();
             if (_config.CheckQuorum && !CheckQuorum())
                 return;
             EndActivityWindows();
@@ -139,10 +138,12 @@ public sealed partial class RaftCore
         }
     }
 
+    /// <summary>Starts the election timer again, with the same timeout.</summary>
+    private void RestartWait() => (_electionElapsed, _hasExtendedWait) = (0, false);
+
     private void ResetElectionTimer()
     {
-        _hasRestartedCheck = false;
-        _electionElapsed = 0;
+        RestartWait();
         _heartbeatElapsed = 0;
         _electionTimeoutTicks = _config.ElectionTicksMin + (int)_rng.Next((uint)(_config.ElectionTicksMax - _config.ElectionTicksMin + 1));
     }

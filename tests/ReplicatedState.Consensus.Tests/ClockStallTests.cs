@@ -19,6 +19,30 @@ public sealed class ClockStallTests
     }
 
     [Fact]
+    public void A_follower_that_stalls_after_every_tick_still_campaigns()
+    {
+        int timeout = TicksUntilCampaign(new TestCluster(3)[2], _ => { });
+        Assert.Equal(timeout + 1, TicksUntilCampaign(new TestCluster(3)[2], node => node.Core.OnClockStall(6)));
+    }
+
+    [Fact]
+    public void A_follower_that_has_heard_its_leader_extends_the_next_wait_too()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        TestNode follower = cluster[2];
+        for (int stall = 0; stall < 2; stall++)
+        {
+            leader.Tick();
+            cluster.Settle();
+            follower.Tick(follower.Core.ElectionTimeoutTicks - 1);
+            follower.Core.OnClockStall(6);
+        }
+
+        Assert.Equal(3, TicksUntilCampaign(follower, _ => { }));
+    }
+
+    [Fact]
     public void A_gap_that_is_too_short_for_a_stall_changes_no_timeout()
     {
         int timeout = TicksUntilCampaign(new TestCluster(3)[2], _ => { });
@@ -134,7 +158,7 @@ public sealed class ClockStallTests
     private static int TicksUntilCampaign(TestNode node, Action<TestNode> afterEachTick)
     {
         int ticks = 0;
-        for (; node.Status.Role == RaftRole.Follower; ticks++)
+        for (; node.Status.Role == RaftRole.Follower && ticks < 100; ticks++)
         {
             node.Tick();
             afterEachTick(node);
