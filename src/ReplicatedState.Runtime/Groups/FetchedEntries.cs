@@ -56,11 +56,13 @@ internal sealed class FetchedEntries(GroupId group, Action<LogFetch> post)
     }
 
     /// <summary>Frees what is used up, compacted or beyond the limit. Called at the end of a turn, after all readers have run.</summary>
-    public void Trim(ulong firstIndex, bool isTight)
+    public void Trim(ulong firstIndex, ulong applied, bool isTight)
     {
+        // The apply worker reads many entries, but stops when its time is up, and then reads the rest again.
+        LogFetch? unapplied = Holding(applied + 1);
         for (int i = _kept.Count - 1, room = isTight ? 1 : KeptMax; i >= 0; i--)
         {
-            if (_kept[i].IsUsedUp || _kept[i].From < firstIndex || --room < 0)
+            if (_kept[i].From < firstIndex || (_kept[i] != unapplied && (_kept[i].IsUsedUp || --room < 0)))
                 _kept.RemoveAt(i);
         }
     }

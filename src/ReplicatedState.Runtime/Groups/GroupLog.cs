@@ -145,7 +145,7 @@ internal sealed class GroupLog : ILogReader
     {
         while (_cachedFirst <= LastIndex && (_cachedFirst <= Base.Index || ((isTight || IsOverLimit(applied)) && _cachedFirst <= _written)))
             DropFirst();
-        _fetched.Trim(FirstIndex, isTight);
+        _fetched.Trim(FirstIndex, applied, isTight);
     }
 
     /// <summary>Marks entries applied an interval ago for <see cref="Trim"/>. Only a member that was away needs them.</summary>

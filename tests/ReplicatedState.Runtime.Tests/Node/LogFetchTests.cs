@@ -95,6 +95,23 @@ public sealed class LogFetchTests : IDisposable
         Assert.False(log.Prefetch(1));
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void A_fetch_that_was_read_to_its_end_stays_until_it_is_applied(ulong applied, bool stays)
+    {
+        GroupLog log = Open(1, 1, 1);
+        log.Prefetch(1);
+        _fetches[0].Run(_store);
+        log.OnFetched(_fetches[0]);
+        Assert.Equal(3, log.Read(1, new Entry[3], long.MaxValue));
+
+        log.Trim(applied, isTight: false);
+
+        Assert.Equal(stays, log.Prefetch(3));
+    }
+
     [Fact]
     public void A_fetch_that_a_truncation_overtakes_never_shows_the_old_entries()
     {
