@@ -156,6 +156,7 @@ internal sealed partial class GroupReplica
             return;
         AbandonIfHalted();
         Parts.Watches.AnswerReady();
+        Parts.Time.ContinueBacklog();
         Parts.Hasher.TryBegin();
     }
 

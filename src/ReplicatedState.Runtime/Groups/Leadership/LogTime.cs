@@ -67,6 +67,14 @@ internal sealed class LogTime(
         ProposeTickIfDue(status.Last.Index, nowMs);
     }
 
+    /// <summary>Proposes the next tick at once if the last entry had no room for all timers that were due.</summary>
+    /// <remarks>A timer that is due exactly at log time waits for <see cref="Look"/>, because it may set itself again for ever.</remarks>
+    public void ContinueBacklog()
+    {
+        if (machine.Machine is { } current && current.NextTimerMs < current.LogTimeMs && core.Role == RaftRole.Leader)
+            ProposeTickIfDue(core.Status.Last.Index, core.Clock.MonotonicMs);
+    }
+
     /// <summary>
     /// Proposes an entry that only advances log time, if something is due to expire or a timer is due. Any entry under way advances log
     /// time as well, so such an entry is waited for.
