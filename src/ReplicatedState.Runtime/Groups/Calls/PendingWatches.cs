@@ -53,10 +53,12 @@ internal sealed class PendingWatches(Completions completions)
         bool isComplete = true;
         foreach ((uint eventId, WatchList list) in _lists)
         {
-            if (list.CheckedTo is { } checkedTo && !IsReady(machine, eventId, ref checkedTo))
+            if (list.CheckedTo is { } checkedTo)
             {
-                list.CheckedTo = checkedTo;
-                continue;
+                bool hasEvent = IsReady(machine, eventId, ref checkedTo);
+                list.CheckedTo = checkedTo; // so that no watch scans the events before it again
+                if (!hasEvent)
+                    continue;
             }
 
             list.ForgetCheck();
