@@ -43,12 +43,12 @@ internal sealed class FrameDeflater(int level) : IDisposable
             return default;
         }
 
-        if (_deflated.Capacity > KeptBytesMax)
-            _deflated = new MemoryStream();
         _deflated.SetLength(0);
         using (var deflate = new DeflateStream(_deflated, _options, leaveOpen: true))
             message.WriteFramesTo(deflate);
         ReadOnlyMemory<byte> bytes = _deflated.GetBuffer().AsMemory(0, (int)_deflated.Length);
+        if (_deflated.Capacity > KeptBytesMax)
+            _deflated = new MemoryStream();
         int saved = message.Size - FramesMessage.SizeOfDeflated(message.Size, bytes.Length);
         BackOffIfFutile(message.Size, saved);
         return saved > 0 ? bytes : default;

@@ -1,4 +1,6 @@
 using System.IO.Compression;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -91,6 +93,26 @@ public sealed class CompressionTests
 
         Assert.Equal(Enumerable.Range(0, 40).Select(i => i >= skipped), areDeflated);
         Assert.False(deflater.Deflate(Message(new byte[noise.Length])).IsEmpty);
+    }
+
+    [Fact]
+    public void An_idle_lane_does_not_keep_the_buffer_of_a_large_message()
+    {
+        using var deflater = new FrameDeflater(level: 1);
+        WeakReference buffer = DeflateLarge(deflater);
+
+        GC.Collect();
+
+        Assert.False(buffer.IsAlive);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        static WeakReference DeflateLarge(FrameDeflater deflater)
+        {
+            byte[] halfNoise = new byte[2_000_000];
+            new Random(1).NextBytes(halfNoise.AsSpan(1_000_000));
+            Assert.True(MemoryMarshal.TryGetArray(deflater.Deflate(Message(halfNoise)), out ArraySegment<byte> bytes));
+            return new WeakReference(bytes.Array);
+        }
     }
 
     [Fact]
