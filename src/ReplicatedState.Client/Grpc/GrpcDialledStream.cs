@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -27,6 +28,8 @@ internal sealed class GrpcDialledStream(
     public static async Task<GrpcDialledStream> OpenAsync(
         GrpcConnection connection, StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
     {
+        // The stream serves all callers for hours, and gRPC would make it a span of the first one. Its activity returns with this method.
+        Activity.Current = null;
         var method = new Method<IOutgoingMessage, WireMessage>(
             MethodType.DuplexStreaming, name.Service, name.Method, MessageMarshallers.Outgoing, MessageMarshallers.Owned);
         GrpcChannel channel = connection.BeginStream(out LongMessageHandler longMessages);
