@@ -11,8 +11,9 @@ namespace ReplicatedState.Client.Calls;
 /// mean that <em>this attempt</em> was not executed. If no earlier attempt can have been executed either, the command gets another session.
 /// Otherwise that could execute it twice. It then waits for room in a full session; in the other cases its outcome is unknown.
 /// </remarks>
-internal sealed class CommandCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
+internal sealed class CommandCall : RetriedCall
 {
+    private MachineRoute _route = null!;
     private SessionSlot _slot;
     private RequestBuffer? _request;
     private ReadOnlyMemory<byte> _key;
@@ -25,13 +26,30 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private bool _wasBehindOthers;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
-    public override TimeSpan Lifetime { get; } = Min(environment.CallTimeout, environment.Options.SessionTtl / 2);
+    public override TimeSpan Lifetime => Min(Environment.CallTimeout, new TimeSpan(Environment.Options.SessionTtl.Ticks / 2));
 
-    protected override PreferredEndpoint Preferred => route.Leader;
+    protected override PreferredEndpoint Preferred => _route.Leader;
 
-    protected override RetryWait LeaderWait => route.LeaderWait;
+    protected override RetryWait LeaderWait => _route.LeaderWait;
 
-    protected override CancelledCalls Cancelled => route.CancelledCommands;
+    protected override CancelledCalls Cancelled => _route.CancelledCommands;
+
+    /// <summary>Takes a call for a machine from the pool. <see cref="Begin"/> follows.</summary>
+    public static CommandCall Rent(CallEnvironment environment, MachineRoute route)
+    {
+        CommandCall call = ObjectPool<CommandCall>.Take() ?? new CommandCall();
+        call.Attach(environment);
+        call._route = route;
+        return call;
+    }
+
+    /// <summary>Pools a finished call whose first attempt succeeded.</summary>
+    public void Recycle()
+    {
+        Detach();
+        _route = null!;
+        ObjectPool<CommandCall>.Return(this, PooledMax);
+    }
 
     /// <summary>Starts a call with an encoded command. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded command.</param>
@@ -46,13 +64,12 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         _caller = caller;
         if (!key.IsEmpty)
             _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
-        Restart();
     }
 
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>
     public void Finish()
     {
-        route.Sessions.Return(_slot, _resultBytes);
+        _route.Sessions.Return(_slot, _resultBytes);
         (_slot, _resultBytes, _wasQueued) = (default, null, false);
         ReturnRoom();
         _request = null;
@@ -63,7 +80,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
         // A command with a slot never waits for a turn, because those that have one may wait for it.
-        if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = route.Turns.TryTake(1)))
+        if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = _route.Turns.TryTake(1)))
             return TakeTurnAsync(cancellationToken);
         if (_room == 0 && _request!.Written.Length > CallWindow.SmallBytesMax)
             return TakeRoomAsync(_request.Written.Length, cancellationToken);
@@ -79,7 +96,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
             _slot = default;
         }
 
-        bool isReady = !_slot.IsEmpty || !_key.IsEmpty || route.Sessions.TryTake(out _slot);
+        bool isReady = !_slot.IsEmpty || !_key.IsEmpty || _route.Sessions.TryTake(out _slot);
         return isReady ? ValueTask.CompletedTask : TakeSlotAsync(cancellationToken);
     }
 
@@ -92,7 +109,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
             new ClientRequest
             {
                 Kind = ClientCallKind.Command,
-                Machine = route.Machine,
+                Machine = _route.Machine,
                 Session = _slot.Session?.Id ?? 0,
                 Owner = _slot.Session,
                 Sequence = _slot.Sequence,
@@ -115,7 +132,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
 
         // A full session only gains room when its first command ends, so that one doesn't sit out its delay.
         return LacksRoom && _wasBehindOthers && !_slot.IsEmpty
-            ? new(route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
+            ? new(_route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
             : base.WaitAsync(delay, cancellationToken);
     }
 
@@ -124,11 +141,11 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         bool isFull = reply.Status == ReplyStatus.WindowExceeded;
         if (_slot.IsEmpty || (MayHaveExecuted && !isFull))
             return AttemptOutcome.Failed(End(Refusal.ToException(reply)));
-        route.Sessions.Retire(_slot.Session!, isFull);
+        _route.Sessions.Retire(_slot.Session!, isFull);
         if (MayHaveExecuted && reply.Code != ReplyCodes.NeverExecuted)
             return RetryLater();
         MayHaveExecuted = false;
-        route.Sessions.Return(_slot);
+        _route.Sessions.Return(_slot);
         _slot = default;
         if (isFull)
             ReturnRoom(); // the results that have filled the session have lowered the number of turns
@@ -144,14 +161,15 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     {
         base.NoteResult(reply, endpoint);
         _resultBytes = reply.Body.Bytes.Length;
-        route.Reader.MoveTo(endpoint);
-        route.LeaderWait.End();
+        _route.Reader.MoveTo(endpoint);
+        _route.LeaderWait.End();
+        _route.ReaderWait.End();
     }
 
     /// <summary>Waits for half of the remaining time at most. Under a lasting overload, every command would be sent too late.</summary>
     private async ValueTask TakeRoomAsync(int bytes, CancellationToken cancellationToken)
     {
-        ValueTask<bool> room = route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken);
+        ValueTask<bool> room = _route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken);
         _wasQueued |= !room.IsCompleted;
         if (!await room.ConfigureAwait(false))
             throw new OverloadedException(
@@ -165,7 +183,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     {
         ReturnRoom(); // commands with a turn may wait for it
         _wasQueued = true;
-        _hasTurn = await route.Turns.TryTakeAsync(1, Max(Remaining * 0.75, TimeSpan.Zero), cancellationToken).ConfigureAwait(false);
+        _hasTurn = await _route.Turns.TryTakeAsync(1, Max(Remaining * 0.75, TimeSpan.Zero), cancellationToken).ConfigureAwait(false);
         if (!_hasTurn)
             throw new OverloadedException(
                 "The command has waited too long behind this client's unanswered commands. "
@@ -180,21 +198,29 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
     private void ReturnRoom()
     {
         if (_room > 0)
-            route.Window.Return(_room);
+            _route.Window.Return(_room);
         if (_hasTurn)
-            route.Turns.Return(1);
+            _route.Turns.Return(1);
         (_room, _hasTurn) = (0, false);
     }
 
     private async ValueTask TakeSlotAsync(CancellationToken cancellationToken)
     {
-        // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end, and its error.
-        if (!_wasQueued)
-            await route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
-        if (!route.Sessions.TryTake(out _slot))
-            await TakeSlotInTimeAsync(cancellationToken).ConfigureAwait(false);
-        if (Remaining <= TimeSpan.Zero)
-            throw Expire();
+        try
+        {
+            // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end and error.
+            if (!_wasQueued)
+                await _route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
+            if (!_route.Sessions.TryTake(out _slot))
+                await TakeSlotInTimeAsync(cancellationToken).ConfigureAwait(false);
+            if (Remaining <= TimeSpan.Zero)
+                throw Expire();
+        }
+        catch (ConsensusException)
+        {
+            await SharedThread.LeaveAsync(Environment.Options.TimeProvider);
+            throw;
+        }
     }
 
     private async ValueTask TakeSlotInTimeAsync(CancellationToken cancellationToken)
@@ -203,7 +229,7 @@ internal sealed class CommandCall(CallEnvironment environment, MachineRoute rout
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
-            _slot = await route.Sessions.TakeAsync(either.Token).ConfigureAwait(false);
+            _slot = await _route.Sessions.TakeAsync(either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

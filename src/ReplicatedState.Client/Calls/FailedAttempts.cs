@@ -46,6 +46,10 @@ internal sealed class FailedAttempts
         // A call leaves an overloaded leader, and may end just after a follower has sent it back.
         NotLeaderException { LeaderAddress: { } address } when _overloads?.GetValueOrDefault(address) is { } overload => overload,
         NotLeaderException { LeaderAddress: { } address } redirect when address == _unreachedLeader.Address => WithCause(redirect, address),
+        NotLeaderException { LeaderAddress: { } address } redirect => new NotLeaderException(
+            $"{redirect.Message} The call ended before that node answered as the leader; its time limit is {lifetime}.",
+            redirect.LeaderName,
+            address),
         { } refusal => refusal,
         null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),
         null => new ClusterUnreachableException(

@@ -35,12 +35,16 @@ internal sealed class MachineChannel(
         try
         {
             environment.Admit(request, cancellationToken);
-            call = route.Commands.Rent();
+            call = CommandCall.Rent(environment, route);
             call.Begin(request, key, seen, caller);
             call.TraceParent = span.TraceParent;
-            await call.PrepareAsync(cancellationToken).ConfigureAwait(false);
+            ValueTask prepared = call.PrepareAsync(cancellationToken);
+            bool hasWaited = !prepared.IsCompleted;
+            await prepared.ConfigureAwait(false);
             IClientEndpoint endpoint = call.Target;
             EndpointReply reply = await call.SendAsync(endpoint, cancellationToken).ConfigureAwait(false);
+            if (hasWaited)
+                await SharedThread.LeaveAsync(environment.Options.TimeProvider); // not earlier, so that a first burst keeps its order
             isReusable = call.TryAccept(reply, endpoint);
             return isReusable ? reply.Body : await ContinueAsync(call, reply, endpoint, cancellationToken).ConfigureAwait(false);
         }
@@ -52,7 +56,7 @@ internal sealed class MachineChannel(
         {
             call?.Finish();
             if (isReusable)
-                route.Commands.Return(call!);
+                call!.Recycle();
             else if (cancellationToken.IsCancellationRequested)
                 call?.NoteCancelled();
             request.Dispose();
@@ -101,7 +105,7 @@ internal sealed class MachineChannel(
         try
         {
             environment.Admit(request, cancellationToken);
-            call = route.Queries.Rent();
+            call = QueryCall.Rent(environment, route);
             call.Begin(request, consistency, seen);
             call.TraceParent = span.TraceParent;
             IClientEndpoint endpoint = call.Target;
@@ -117,7 +121,7 @@ internal sealed class MachineChannel(
         {
             call?.Finish();
             if (isReusable)
-                route.Queries.Return(call!);
+                call!.Recycle();
             else if (cancellationToken.IsCancellationRequested)
                 call?.NoteCancelled();
             request.Dispose();

@@ -20,14 +20,13 @@ internal sealed class MachineRoute
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
         LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
+        ReaderWait = new RetryWait(environment.Options.TimeProvider);
         Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
         RefusedQueries = new CallWindow(environment.Options.TimeProvider, () => 1 + (CallWindow.Bytes / LargeResultBytes));
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync, CloseUnusedAsync, environment.Options.TimeProvider);
         Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
-        Commands = new CallPool<CommandCall>(() => new CommandCall(environment, this));
-        Queries = new CallPool<QueryCall>(() => new QueryCall(environment, this));
         SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
 
         PreferredEndpoint AnyNode() => new(environment.Directory, environment.Options.TimeProvider);
@@ -48,8 +47,11 @@ internal sealed class MachineRoute
     /// <summary>Finds another leader while the known one is silent.</summary>
     public LeaderSearch LeaderSearch { get; }
 
-    /// <summary>Where calls wait for a leader between their attempts. It ends when a command has reached one.</summary>
+    /// <summary>Where commands wait for a leader between their attempts. It ends when a command has reached one.</summary>
     public RetryWait LeaderWait { get; }
+
+    /// <summary>The same for queries. A query can end only this one, for the reason given at <see cref="Reader"/>.</summary>
+    public RetryWait ReaderWait { get; }
 
     /// <summary>The nodes for the levels at which any node may answer from its own state. See <see cref="PreferredFor"/>.</summary>
     public PreferredEndpoint[] Nearest { get; }
@@ -74,12 +76,6 @@ internal sealed class MachineRoute
 
     /// <summary>The state that the calls without a session of their own have seen.</summary>
     public SeenHistory Seen { get; } = new(default);
-
-    /// <summary>The pooled command calls.</summary>
-    public CallPool<CommandCall> Commands { get; }
-
-    /// <summary>The pooled query calls.</summary>
-    public CallPool<QueryCall> Queries { get; }
 
     /// <summary>The own node's path for linearizable queries; null outside a node's process.</summary>
     public ISharedReads? SharedReads { get; }
@@ -116,6 +112,14 @@ internal sealed class MachineRoute
     {
         CancelledQueries(level).NoteResult();
         PreferredFor(level).NoteResult();
+        EndReaderWaitAfter(level);
+    }
+
+    /// <summary>A query was answered. At the strong levels, that takes a leader.</summary>
+    public void EndReaderWaitAfter(ConsistencyLevel level)
+    {
+        if (level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease)
+            ReaderWait.End();
     }
 
     /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>

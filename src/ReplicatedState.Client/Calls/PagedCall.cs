@@ -47,7 +47,8 @@ internal static class PagedCall
         {
             environment.Admit(request, cancellationToken);
             using CallSpan span = CallSpan.Start(environment.Options, "query", route.Machine);
-            var call = new QueryCall(environment, route) { InPages = true, TraceParent = span.TraceParent };
+            var call = QueryCall.Rent(environment, route);
+            (call.InPages, call.TraceParent) = (true, span.TraceParent);
             call.Begin(request, consistency, seen);
             AttemptOutcome outcome;
             try

@@ -8,8 +8,9 @@ namespace ReplicatedState.Client.Calls;
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
 /// configured node. A node's own client asks that node first while it can answer: another node answers too, and would be asked for ever.
 /// </remarks>
-internal sealed class QueryCall(CallEnvironment environment, MachineRoute route) : RetriedCall(environment)
+internal sealed class QueryCall : RetriedCall
 {
+    private MachineRoute _route = null!;
     private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
@@ -28,17 +29,34 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         get
         {
             (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
-            return preferred != own && !WasSent && route.AsksOwnNode(_consistency.Level) ? own : preferred;
+            return preferred != own && !WasSent && _route.AsksOwnNode(_consistency.Level) ? own : preferred;
         }
     }
 
-    protected override PreferredEndpoint Preferred => route.PreferredFor(_consistency.Level);
+    protected override PreferredEndpoint Preferred => _route.PreferredFor(_consistency.Level);
 
     protected override bool IsLocal => _consistency.Level == ConsistencyLevel.Local;
 
-    protected override RetryWait LeaderWait => route.LeaderWait;
+    protected override RetryWait LeaderWait => _route.ReaderWait;
 
-    protected override CancelledCalls Cancelled => route.CancelledQueries(_consistency.Level);
+    protected override CancelledCalls Cancelled => _route.CancelledQueries(_consistency.Level);
+
+    /// <summary>Takes a call for a machine from the pool. <see cref="Begin"/> follows.</summary>
+    public static QueryCall Rent(CallEnvironment environment, MachineRoute route)
+    {
+        QueryCall call = ObjectPool<QueryCall>.Take() ?? new QueryCall();
+        call.Attach(environment);
+        call._route = route;
+        return call;
+    }
+
+    /// <summary>Pools a finished call whose first attempt succeeded.</summary>
+    public void Recycle()
+    {
+        Detach();
+        _route = null!;
+        ObjectPool<QueryCall>.Return(this, PooledMax);
+    }
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>
@@ -53,7 +71,6 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
         _ownSession = consistency == ReadConsistency.Session;
         _consistency = seen.Resolve(consistency);
         Seen = seen;
-        Restart();
     }
 
     /// <summary>Ends the call.</summary>
@@ -76,7 +93,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
 
         // First attempts pass the queue, so under a lasting load it may hardly move. The query then competes with them.
         TimeSpan patience = Max(Remaining / 4, TimeSpan.Zero);
-        _hasTurn = await route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
+        _hasTurn = await _route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
@@ -88,7 +105,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
             new ClientRequest
             {
                 Kind = ClientCallKind.Query,
-                Machine = route.Machine,
+                Machine = _route.Machine,
                 Consistency = _consistency,
                 InPages = InPages,
                 Withdrawal = InPages ? cancellationToken : default,
@@ -111,10 +128,11 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);
+        _route.EndReaderWaitAfter(_consistency.Level);
         if (reply.Body.Bytes.Length is > ClientProtocol.SmallResultMax and int bytes)
         {
-            int average = route.LargeResultBytes;
-            route.LargeResultBytes = average + ((bytes - average) / 4);
+            int average = _route.LargeResultBytes;
+            _route.LargeResultBytes = average + ((bytes - average) / 4);
         }
     }
 
@@ -123,7 +141,7 @@ internal sealed class QueryCall(CallEnvironment environment, MachineRoute route)
     private void ReturnTurn()
     {
         if (_hasTurn)
-            route.RefusedQueries.Return(1);
+            _route.RefusedQueries.Return(1);
         _hasTurn = false;
     }
 }

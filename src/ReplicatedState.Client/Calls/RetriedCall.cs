@@ -8,25 +8,35 @@ namespace ReplicatedState.Client.Calls;
 /// A call object whose first attempt succeeded is in its initial state, and is pooled. One that was retried is left to the garbage
 /// collector.
 /// </remarks>
-internal abstract partial class RetriedCall(CallEnvironment environment)
+internal abstract partial class RetriedCall
 {
+    /// <summary>The pools belong to the process, so that a client of many instances doesn't keep a burst for each.</summary>
+    protected const int PooledMax = 4096;
+
     /// <summary>Longer than an election, so that a client stays with its node while the group only changes leaders.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    private RetrySchedule _schedule = new(environment.Options.Resilience);
+    private RetrySchedule _schedule;
     private int _refusers;
     private bool _wasRedirected;
     private int _overloaded;
     private bool _wasWoken;
     private bool _hasLostPatience;
 
+    /// <summary>For a pooled call, which begins with <see cref="Attach"/>.</summary>
+    protected RetriedCall()
+    {
+    }
+
+    protected RetriedCall(CallEnvironment environment) => Attach(environment);
+
     /// <summary>The timestamp from which <see cref="Lifetime"/> counts.</summary>
-    public long StartedAt { get; set; } = environment.Options.TimeProvider.GetTimestamp();
+    public long StartedAt { get; set; }
 
     /// <summary>Records the state that the call has seen; null if it isn't needed.</summary>
     protected SeenHistory? Seen { get; set; }
 
-    protected CallEnvironment Environment { get; } = environment;
+    protected CallEnvironment Environment { get; private set; } = null!;
 
     /// <summary>The maximum duration of the call.</summary>
     public abstract TimeSpan Lifetime { get; }
@@ -75,8 +85,16 @@ internal abstract partial class RetriedCall(CallEnvironment environment)
 
     private FailedAttempts Failures => field ??= new FailedAttempts();
 
-    /// <summary>Restarts the measurement of the call's duration.</summary>
-    protected void Restart() => StartedAt = Environment.Options.TimeProvider.GetTimestamp();
+    /// <summary>Gives the call to a client, and starts its lifetime.</summary>
+    protected void Attach(CallEnvironment environment)
+    {
+        Environment = environment;
+        _schedule = new RetrySchedule(environment.Options.Resilience);
+        StartedAt = environment.Options.TimeProvider.GetTimestamp();
+    }
+
+    /// <summary>A pooled call must not keep its client alive.</summary>
+    protected void Detach() => (Environment, Seen, AnsweredBy, TraceParent, _schedule) = (null!, null, null, null, default);
 
     public static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 

@@ -5,14 +5,11 @@ using Polly.Timeout;
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>Retries a call until it ends or its lifetime is over. Only calls whose first attempt was not conclusive get here.</summary>
-internal sealed class RetryLoop : IDisposable
+internal sealed class RetryLoop(TimeProvider time) : IDisposable
 {
     private static readonly ResiliencePropertyKey<RetriedCall> CallKey = new("replicatedstate.call");
     private readonly CancellationTokenSource _closing = new();
-    private readonly ResiliencePipeline<AttemptOutcome> _pipeline;
-    private volatile bool _isDisposed;
-
-    public RetryLoop(TimeProvider time) => _pipeline = new ResiliencePipelineBuilder<AttemptOutcome> { TimeProvider = time }
+    private readonly ResiliencePipeline<AttemptOutcome> _pipeline = new ResiliencePipelineBuilder<AttemptOutcome> { TimeProvider = time }
         .AddTimeout(new TimeoutStrategyOptions { TimeoutGenerator = static args => new(Remaining(args.Context)) })
         .AddRetry(new RetryStrategyOptions<AttemptOutcome>
         {
@@ -21,6 +18,8 @@ internal sealed class RetryLoop : IDisposable
             Delay = TimeSpan.Zero, // the call waits itself, because Polly's delay can't end early
         })
         .Build();
+
+    private volatile bool _isDisposed;
 
     /// <summary>Whether the client was disposed.</summary>
     public bool IsClosed => _isDisposed;
@@ -67,6 +66,7 @@ internal sealed class RetryLoop : IDisposable
                 },
                 context,
                 run).ConfigureAwait(false);
+            await SharedThread.LeaveAsync(time);
             return (run.Cancellation ?? outcome.Exception) switch
             {
                 null => outcome.Result,

@@ -48,7 +48,7 @@ internal static class SharedReadCall
 
         QueryCall AsCall()
         {
-            var call = new QueryCall(environment, route);
+            var call = QueryCall.Rent(environment, route);
             call.Begin(request, ReadConsistency.Linearizable, seen);
             call.StartedAt = startedAt;
             return call;

@@ -65,12 +65,16 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvide
 
         // A former member may cost a whole connect timeout. But the list of members may be out of date, so they are tried in the end.
         long firstLeftAt = Interlocked.CompareExchange(ref _firstLeftAt, now, None);
-        bool skipsFormerMembers = firstLeftAt == None || time.GetElapsedTime(firstLeftAt, now) < Trouble;
+        bool isOutage = firstLeftAt != None && time.GetElapsedTime(firstLeftAt, now) >= Trouble;
 
         // The search goes on where it stopped. A removed node names its last leader for ever, and would lead it back to the start.
-        IClientEndpoint next = directory.After(firstLeftAt == None ? failed : _tried ?? failed, skipsFormerMembers);
+        IClientEndpoint next = directory.After(firstLeftAt == None ? failed : _tried ?? failed, skipsFormerMembers: !isOutage);
         if (ReferenceEquals(next, failed))
-            next = directory.After(failed, skipsFormerMembers);
+            next = directory.After(failed, skipsFormerMembers: !isOutage);
+
+        // While one node answers without a leader, nothing else closes the circuits of the others, which may be back and have one.
+        if (isOutage)
+            next.Encourage();
         if (ReferenceEquals(Interlocked.CompareExchange(ref _current!, next, failed), failed))
             _tried = next;
     }

@@ -30,6 +30,25 @@ public sealed class LeaderWaitTests
     }
 
     [Theory]
+    [InlineData(ConsistencyLevel.Linearizable, true)]
+    [InlineData(ConsistencyLevel.Lease, true)]
+    [InlineData(ConsistencyLevel.Local, false)]
+    public async Task A_query_whose_result_needs_a_leader_ends_the_delays_of_queries_only(ConsistencyLevel level, bool ends)
+    {
+        ReadConsistency[] levels = [ReadConsistency.Linearizable, ReadConsistency.Lease, ReadConsistency.Local];
+        var cluster = new ScriptedCluster(sent => sent.Payload == "x" ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
+        await using TestClient client = Patient(cluster);
+        _ = client.CommandAsync("x");
+        _ = client.QueryAsync("x");
+
+        await client.QueryAsync("later", levels.Single(consistency => consistency.Level == level));
+        await Task.Run(() => client.Time.Advance(Moment));
+
+        Assert.Equal(ends ? 2 : 1, cluster.Log.Count(sent => sent is { Kind: ClientCallKind.Query, Payload: "x" }));
+        Assert.Single(cluster.Commands);
+    }
+
+    [Theory]
     [InlineData(ReplyStatus.Overloaded, 1)]
     [InlineData(ReplyStatus.OutcomeUnknown, 1)]
     [InlineData(ReplyStatus.NoLeader, 2)]

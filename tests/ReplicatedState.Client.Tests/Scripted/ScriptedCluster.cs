@@ -19,6 +19,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>The commands that were sent.</summary>
     public Sent[] Commands => [.. Log.Where(sent => sent.Kind == ClientCallKind.Command)];
 
+    /// <summary>The addresses whose circuits the client has closed, in order.</summary>
+    public ConcurrentQueue<string> Encouraged { get; } = new();
+
     public int SessionsOpened => _sessions;
 
     /// <summary>Whether requests to open a session succeed without asking the script.</summary>
@@ -65,9 +68,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
             return new ValueTask<EndpointReply>(cluster.AnswerAsync(sent).WaitAsync(cancellationToken));
         }
 
-        public void Encourage()
-        {
-        }
+        public void Encourage() => cluster.Encouraged.Enqueue(Address);
 
         public void EndCalls(string reason) => throw new NotSupportedException("No scripted node reports a silence.");
 
