@@ -13,13 +13,14 @@ public sealed partial class RaftCore
     /// <remarks>
     /// The entry that is applied at the returned index tells the result. If it has the returned term, the proposal is committed; if it has
     /// another term, the proposal never will be. A loss of leadership tells nothing yet.
+    /// A single <see cref="EntryKind.Version"/> or <see cref="EntryKind.Tick"/> is taken beyond the limits on bytes.
     /// </remarks>
     public ProposeResult Propose(ReadOnlySpan<ProposalData> batch)
     {
         long bytes = 0;
         foreach (ref readonly ProposalData proposal in batch)
             bytes += Entry.OverheadBytes + proposal.Payload.Length;
-        if (RefusalOfBatch(bytes) is { } refusal)
+        if (RefusalOfBatch(bytes) is { } refusal && !PassesBacklog(batch, refusal.Reason))
             return refusal;
         ulong first = _log.Last.Index + 1;
         if (batch.IsEmpty)
@@ -34,7 +35,7 @@ public sealed partial class RaftCore
         return new ProposeResult(ProposeOutcome.Accepted, first, _term, _leader, BusyReason.None);
     }
 
-    /// <summary>How <see cref="Propose"/> would refuse a batch of at least this size; null if it may take it.</summary>
+    /// <summary>How <see cref="Propose"/> would refuse commands of at least this size; null if it may take them.</summary>
     /// <remarks>A caller that asks first needn't build a batch in vain.</remarks>
     public ProposeResult? RefusalOfBatch(long bytes)
     {
@@ -43,6 +44,10 @@ public sealed partial class RaftCore
         BusyReason busy = BusyReasonFor(bytes);
         return busy == BusyReason.None ? null : new ProposeResult(ProposeOutcome.Busy, 0, 0, _leader, busy);
     }
+
+    /// <summary>These entries are small and rare. Under a lasting overload, the retries of commands would leave them no room.</summary>
+    private static bool PassesBacklog(ReadOnlySpan<ProposalData> batch, BusyReason reason) =>
+        reason is BusyReason.UncommittedBytes or BusyReason.UnappliedBytes && batch is [{ Kind: EntryKind.Version or EntryKind.Tick }];
 
     private BusyReason BusyReasonFor(long bytes)
     {

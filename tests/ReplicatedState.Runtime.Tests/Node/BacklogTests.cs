@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -36,6 +37,22 @@ public sealed class BacklogTests
         cluster.RunUntil(() => call.IsComplete);
 
         Assert.Equal((ReplyStatus.Overloaded, code), (call.Status, call.Code));
+    }
+
+    [Fact]
+    public void An_order_to_compare_the_states_gets_its_entry_although_the_backlog_is_full()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { BacklogBytes = 1 });
+        cluster.RunFor(500);
+        cluster.Held.Hold(static name => name == "storage");
+        cluster.Leader.Command(Tally.Add("fills the backlog", 1));
+        cluster.RunFor(50);
+        ulong last = cluster.Leader.Group()!.LastIndex;
+
+        cluster.Leader.Carry(GroupOperationKind.CompareStates);
+        cluster.RunFor(50);
+
+        Assert.Equal(last + 1, cluster.Leader.Group()!.LastIndex);
     }
 
     [Theory]
