@@ -23,6 +23,9 @@ public sealed partial class GroupMachine
     /// <summary>A reply buffer that has grown beyond this is released.</summary>
     private const int BufferKeptMax = 1024 * 1024;
 
+    /// <summary>The same while the group has little work.</summary>
+    private const int BufferKeptAtRestMax = 16 * 1024;
+
     private readonly GroupId _group;
     private readonly StateMachineDefinition _definition;
     private readonly UInt128 _secret;
@@ -171,10 +174,17 @@ public sealed partial class GroupMachine
         return true;
     }
 
-    /// <summary>Empties a buffer for reuse, or replaces it if one large reply has made it grow too much.</summary>
-    private static ArrayBufferWriter<byte> Emptied(ref ArrayBufferWriter<byte> buffer)
+    /// <summary>Frees the room that a large reply has left. Queries don't use it, so they may run meanwhile.</summary>
+    internal void TrimExcess()
     {
-        if (buffer.Capacity > BufferKeptMax)
+        Emptied(ref _reply, BufferKeptAtRestMax);
+        Emptied(ref _batchReply, BufferKeptAtRestMax);
+    }
+
+    /// <summary>Empties a buffer for reuse, or replaces it if one large reply has made it grow too much.</summary>
+    private static ArrayBufferWriter<byte> Emptied(ref ArrayBufferWriter<byte> buffer, int keptMax = BufferKeptMax)
+    {
+        if (buffer.Capacity > keptMax)
             buffer = new ArrayBufferWriter<byte>();
         else
             buffer.ResetWrittenCount();

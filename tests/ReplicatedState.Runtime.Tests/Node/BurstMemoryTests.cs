@@ -73,6 +73,22 @@ public sealed class BurstMemoryTests
         }
     }
 
+    [Theory]
+    [InlineData(500_000, false)]
+    [InlineData(3_000_000, false)]
+    [InlineData(500_000, true)]
+    public void Idle_replicas_free_the_buffers_of_a_large_result(int bytes, bool isInBatch)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestCall call = cluster.Leader.Command(isInBatch ? EncodedBatch.Of(Tally.Fill(bytes)) : Tally.Fill(bytes));
+        cluster.RunUntil(() => call.IsComplete);
+        Assert.InRange(GroupArrays.Of(cluster.Leader)[0].Bytes, bytes, long.MaxValue);
+
+        cluster.RunFor(2 * MemoryBudget.TrimIntervalMs);
+
+        Assert.All(cluster.Nodes, node => Assert.InRange(GroupArrays.Of(node)[0].Bytes, 0, 64 * 1024));
+    }
+
     [Fact]
     public void The_slab_of_a_groups_last_command_does_not_keep_a_node_at_its_memory_limit()
     {

@@ -118,8 +118,10 @@ internal sealed class ApplyLoop : IApplyObserver
     /// <summary>Frees the room that a burst has left, unless the worker may have the batch.</summary>
     public void TrimExcess()
     {
-        if (!_machine.IsLent)
-            _batch.TrimExcess();
+        if (_machine.IsLent)
+            return;
+        _batch.TrimExcess();
+        _machine.Machine?.TrimExcess();
     }
 
     void IApplyObserver.OnApplied(ulong index, ulong term, in NodeReply reply)

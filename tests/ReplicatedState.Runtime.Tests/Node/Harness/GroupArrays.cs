@@ -1,6 +1,8 @@
+using System.Buffers;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Groups;
 
 namespace ReplicatedState.Runtime.Tests.Node.Harness;
@@ -29,7 +31,7 @@ internal static class GroupArrays
                 foreach (object? item in array as object?[] ?? [])
                     open.Enqueue((item, $"{next.Path}[]"));
             }
-            else if (Followed.Contains(type.Namespace))
+            else if (Followed.Contains(type.Namespace) || next.Value is GroupMachine or ArrayBufferWriter<byte>)
             {
                 foreach (FieldInfo field in type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic))
                     open.Enqueue((field.GetValue(next.Value), $"{next.Path}.{field.Name}"));
