@@ -49,6 +49,9 @@ internal sealed class OutgoingTransfer(
     /// </summary>
     public long ProgressAtMs { get; set; }
 
+    /// <summary>When the last chunk was sent. The transfer that has waited longest gets the rate first.</summary>
+    public long SentAtMs { get; set; } = long.MinValue;
+
     /// <summary>How long it took to check the file before it was offered.</summary>
     public long CheckMs { get; init; }
 

@@ -2,7 +2,6 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Storage;
-using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Snapshots;
@@ -12,7 +11,7 @@ namespace ReplicatedState.Runtime.Snapshots;
 /// A follower gets one snapshot at a time, however many groups it has. A node sends a few at once, and no faster than configured, because
 /// the service that runs beside the transfers comes first. Chunks travel on a lane of their own, so heartbeats never wait for them.
 /// </remarks>
-internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, PeerRegistry peers, PeerSender sender, TransferLog log)
+internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore files, PeerRegistry peers, PeerSender sender, TransferLog log)
 {
     /// <summary>How often the transfers are checked while no message arrives.</summary>
     public const int PumpIntervalMs = 50;
@@ -88,6 +87,7 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         foreach (OutgoingTransfer transfer in _transfers)
             transfer.ProgressAtMs = Math.Min(nowMs, transfer.ProgressAtMs + awayMs);
         _rate.BytesPerSecond = node.Options.Transport.SnapshotBytesPerSecond;
+        _transfers.Sort(static (a, b) => b.SentAtMs.CompareTo(a.SentAtMs)); // the last is pumped first
         PumpAll(toVoters: true, nowMs); // they get the rate first
         PumpAll(toVoters: false, nowMs);
         for (int i = 0; i < _waiting.Count; i++)
@@ -179,58 +179,6 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
         }
     }
 
-    private void Pump(OutgoingTransfer transfer, long nowMs)
-    {
-        if (transfer.Client.Status is not { Role: RaftRole.Leader } group || group.Term != transfer.Term)
-        {
-            // The new leader sends what is needed; two senders would only interrupt each other.
-            End(transfer, arrived: false);
-            return;
-        }
-
-        if (transfer.HasArrived && peers.Find(transfer.To) is { IsConnected: true })
-            transfer.ProgressAtMs = nowMs;
-        if (nowMs - transfer.ProgressAtMs >= GiveUpAfterMs)
-        {
-            log.GivenUp(transfer, GiveUpAfterMs);
-            End(transfer, arrived: false);
-        }
-        else if (nowMs >= transfer.ReofferAtMs)
-        {
-            Offer(transfer, nowMs);
-        }
-        else if (transfer.IsAccepted)
-        {
-            SendChunks(transfer, nowMs);
-        }
-    }
-
-    private void OnProgress(OutgoingTransfer transfer, long bytes, long nowMs)
-    {
-        if (bytes > transfer.Snapshot.SizeBytes)
-            return;
-        bool isFirst = !transfer.WasAnswered;
-        transfer.OnAnswer(nowMs);
-
-        // An offer waits behind the chunks before it. While those arrive, the link is only slow, and none of them has to be sent again.
-        bool areChunksArriving = bytes > transfer.Acknowledged && bytes < transfer.Sent;
-        if (!transfer.IsAccepted && !areChunksArriving)
-        {
-            // This is the answer to an offer. It says where to continue, which may be before what was sent already.
-            transfer.IsAccepted = true;
-            if (isFirst || bytes != transfer.Acknowledged)
-                transfer.ProgressAtMs = nowMs; // offers may pass where chunks don't
-            transfer.Acknowledged = transfer.Sent = bytes;
-        }
-        else if (bytes > transfer.Acknowledged)
-        {
-            transfer.ProgressAtMs = nowMs;
-            transfer.Acknowledged = bytes;
-            transfer.Sent = Math.Max(transfer.Sent, bytes);
-            log.Progress(transfer, nowMs);
-        }
-    }
-
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)
     {
         (GroupId, RaftId) key = (transfer.Client.Id, transfer.To);
@@ -238,56 +186,6 @@ internal sealed class SnapshotSender(NodeContext node, SnapshotStore files, Peer
             log.Trouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
         _refusals[key] = (reason, nowMs + Math.Max(PauseAfterRefusalMs, transfer.RestMs));
         End(transfer, arrived: false);
-    }
-
-    private void Offer(OutgoingTransfer transfer, long nowMs)
-    {
-        transfer.IsAccepted = false;
-        transfer.OfferedAtMs = nowMs;
-        sender.TrySend(transfer.To, Lane.Snapshot, FrameKind.Snapshot, new SnapshotMessage
-        {
-            Kind = SnapshotMessageKind.Offer,
-            Group = transfer.Client.Id,
-            Position = transfer.Position,
-            Transfer = transfer.Number,
-            Term = transfer.Term,
-            Bytes = transfer.Snapshot.SizeBytes,
-            ChunkBytes = _chunkBytes,
-            Sha256 = transfer.Snapshot.Sha256,
-            Header = transfer.Snapshot.Header,
-        });
-    }
-
-    private void SendChunks(OutgoingTransfer transfer, long nowMs)
-    {
-        if (_chunk.Length == 0)
-            _chunk = new byte[_chunkBytes];
-        while (transfer.Sent < transfer.Snapshot.SizeBytes && transfer.Sent - transfer.Acknowledged < (long)WindowChunks * _chunkBytes)
-        {
-            int length = (int)Math.Min(_chunkBytes, transfer.Snapshot.SizeBytes - transfer.Sent);
-            if (!_rate.TryTake(length, nowMs))
-            {
-                // The transfer waits for the rate limit, not for the follower.
-                if (transfer.Sent == transfer.Acknowledged)
-                    transfer.ProgressAtMs = nowMs;
-                return;
-            }
-
-            int read = transfer.File.Read(transfer.Sent, _chunk.AsSpan(0, length));
-            Invariant.Holds(read == length, "a finished snapshot file doesn't get shorter");
-            var message = new SnapshotMessage
-            {
-                Kind = SnapshotMessageKind.Chunk,
-                Group = transfer.Client.Id,
-                Position = transfer.Position,
-                Transfer = transfer.Number,
-                Bytes = transfer.Sent,
-                Content = _chunk.AsMemory(0, length),
-            };
-            if (!sender.TrySend(transfer.To, Lane.Snapshot, FrameKind.Snapshot, message))
-                return;
-            transfer.Sent += length;
-        }
     }
 
     private void End(OutgoingTransfer transfer, bool arrived)

@@ -53,6 +53,19 @@ public sealed class BusyTransferTests
     }
 
     [Fact]
+    public void Two_transfers_share_the_rate()
+    {
+        TestCluster cluster = Behind(stragglers: 2, out TestNode[] stragglers);
+        var observer = new TransferObserver(cluster);
+
+        Array.ForEach(stragglers, static node => node.Start());
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) >= 30);
+
+        Assert.All(stragglers, node => Assert.InRange(
+            observer.Seen.Count(seen => seen.To == node.Address && seen.Message.Kind == SnapshotMessageKind.Chunk), 10, 20));
+    }
+
+    [Fact]
     public void The_time_in_which_the_leader_writes_its_next_snapshot_does_not_end_a_transfer()
     {
         TestCluster cluster = Transferring(out TestNode straggler);
@@ -76,7 +89,17 @@ public sealed class BusyTransferTests
 
     private static TestCluster Transferring(out TestNode straggler)
     {
-        var cluster = new TestCluster(3, raft: TestCluster.Raft with { SnapshotThreshold = 0, SnapshotLogBytes = 1000, TrailingLogs = 1 });
+        TestCluster cluster = Behind(stragglers: 1, out TestNode[] killed);
+        var observer = new TransferObserver(cluster);
+        (straggler = killed[0]).Start();
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) > 0);
+        return cluster;
+    }
+
+    private static TestCluster Behind(int stragglers, out TestNode[] killed)
+    {
+        var cluster = new TestCluster(
+            (2 * stragglers) + 1, raft: TestCluster.Raft with { SnapshotThreshold = 0, SnapshotLogBytes = 1000, TrailingLogs = 1 });
         foreach (TestNode node in cluster.Nodes)
         {
             node.Options = node.Options with
@@ -91,13 +114,11 @@ public sealed class BusyTransferTests
         }
 
         cluster.RunUntil(() => cluster.IsSettled);
-        (straggler = cluster.Nodes.First(static node => !node.Leads())).Kill();
+        killed = [.. cluster.Nodes.Where(static node => !node.Leads()).Take(stragglers)];
+        Array.ForEach(killed, static node => node.Kill());
         for (int key = 0; key < 2 * Keys; key++)
             cluster.Run(Add(key));
         cluster.Snapshot(cluster.Leader);
-        var observer = new TransferObserver(cluster);
-        straggler.Start();
-        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) > 0);
         return cluster;
     }
 }
