@@ -107,7 +107,7 @@ internal sealed class NodeParts
             Cursors = Cursors,
             Space = Space,
             LostEntries = lostEntries,
-            Captures = new CaptureTurn(),
+            Captures = new CaptureTurn(patienceMs: options.Raft.HeartbeatIntervalMs),
             Store = store,
             Stored = stored,
             Distrust = distrust,

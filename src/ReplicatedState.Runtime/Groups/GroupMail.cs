@@ -58,5 +58,8 @@ internal sealed class GroupMail(GroupReplica replica) : IStorageClient, ISnapsho
     /// <summary>The apply worker has finished a task.</summary>
     public void OnTaskDone(MachineTask task) => Post(ShardMail.TaskDone(replica, task));
 
+    /// <summary>Gives the group a turn of its shard.</summary>
+    public void Wake() => Post(ShardMail.Wake(replica));
+
     private void Post(in ShardMail mail) => replica.Shard.Post(mail);
 }

@@ -75,7 +75,7 @@ internal enum ShardMailKind : byte
     /// <summary>This node should win the group's next election: see <see cref="LeaderPairing"/>.</summary>
     HastenElection,
 
-    /// <summary>A quiescent group has to tick again.</summary>
+    /// <summary>A quiescent group has to tick again, or a group is next to take a snapshot.</summary>
     Wake,
 
     /// <summary>A member's report to its leader.</summary>

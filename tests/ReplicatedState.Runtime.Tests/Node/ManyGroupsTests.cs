@@ -129,6 +129,18 @@ public sealed class ManyGroupsTests
         Assert.Equal(AdministrationStatus.Done, order.Outcome?.Status);
     }
 
+    [Fact]
+    public void Groups_take_their_snapshots_one_after_another_without_waiting_for_a_timer()
+    {
+        TestCluster cluster = Running(1, 10);
+
+        TestNode.Order[] orders =
+            [.. cluster.Machines.Select(machine => cluster.Nodes[0].Administer(AdministrationAction.TakeSnapshot, group: machine.Name))];
+        cluster.Scheduler.RunUntilIdle();
+
+        Assert.All(orders, static order => Assert.Equal(AdministrationStatus.Done, order.Outcome?.Status));
+    }
+
     private static MachineRegistration[] Machines(int count) =>
         [.. Enumerable.Range(0, count).Select(static i => ShapedTally<SevenMembers>.Machines[0] with { Name = $"m{i}" })];
 

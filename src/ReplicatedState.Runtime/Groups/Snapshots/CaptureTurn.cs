@@ -1,13 +1,64 @@
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Lets a node capture the state of one group at a time, because each capture takes memory and a processor. Any thread.</summary>
-internal sealed class CaptureTurn
+/// <remarks>Groups get the turn in the order of their first attempts. Busy ones try more often, and would starve the others.</remarks>
+/// <param name="patienceMs">How long a free turn waits for the next group, whose machine may hang. That group then loses its place.</param>
+internal sealed class CaptureTurn(long patienceMs)
 {
-    private int _isTaken;
+    private readonly Lock _gate = new();
+    private readonly LinkedList<Action> _waiting = [];
+    private Ticket? _holder;
+    private long _calledAtMs;
 
-    /// <summary>Takes the turn; false if another group has it.</summary>
-    public bool TryTake() => Interlocked.Exchange(ref _isTaken, 1) == 0;
+    /// <summary>Takes the turn; false if another group has it, or comes first. The group is then woken when it is next.</summary>
+    public bool TryTake(Ticket ticket, long nowMs)
+    {
+        lock (_gate)
+        {
+            if (ticket.Place.List is null)
+                _waiting.AddLast(ticket.Place);
+            if (_holder is not null)
+                return false;
+            if (_waiting.First == ticket.Place)
+            {
+                _waiting.RemoveFirst();
+                _holder = ticket;
+                return true;
+            }
 
-    /// <summary>Gives the turn back.</summary>
-    public void Release() => Volatile.Write(ref _isTaken, 0);
+            if (nowMs - _calledAtMs >= patienceMs)
+            {
+                _waiting.RemoveFirst();
+                CallNext(nowMs);
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Gives back the turn or the place in the queue, if the group has one.</summary>
+    public void Release(Ticket ticket, long nowMs)
+    {
+        lock (_gate)
+        {
+            bool wasAwaited = _holder == ticket || (_holder is null && _waiting.First == ticket.Place);
+            if (ticket.Place.List is not null)
+                _waiting.Remove(ticket.Place);
+            if (wasAwaited)
+                CallNext(nowMs);
+        }
+    }
+
+    private void CallNext(long nowMs)
+    {
+        (_holder, _calledAtMs) = (null, nowMs);
+        _waiting.First?.Value();
+    }
+
+    /// <summary>Stands for one group.</summary>
+    /// <param name="wake">Makes the group try again. It runs under the lock, so it may only post mail.</param>
+    internal sealed class Ticket(Action wake)
+    {
+        public LinkedListNode<Action> Place { get; } = new(wake);
+    }
 }

@@ -49,10 +49,10 @@ internal sealed class SnapshotCapture(
 
     private const int ReadBackEvery = 8;
     private readonly SnapshotFailures _failures = new(node, group, schedule);
+    private readonly CaptureTurn.Ticket _ticket = new(mail.Wake);
     private bool _isWanted;
     private bool _isOrdered;
     private bool _isUnderWay;
-    private bool _hasTurn;
     private (SnapshotMeta Meta, long SinceUs)? _saved;
     private long _providedByMs = long.MaxValue;
     private long _capturedBytes;
@@ -115,10 +115,12 @@ internal sealed class SnapshotCapture(
         if (!_isWanted || _isUnderWay)
             return false;
         _isWanted = IsPossible;
-        if (!_isWanted || machine.Machine is not { } current || !turn.TryTake())
+        if (!_isWanted)
+            Release();
+        if (!_isWanted || machine.Machine is not { } current || !turn.TryTake(_ticket, core.Clock.MonotonicMs))
             return false;
         _isWanted = false;
-        _isUnderWay = _hasTurn = true;
+        _isUnderWay = true;
         _beganUs = node.Clock.MonotonicUs;
         (ulong configIndex, Configuration configuration) = core.ConfigurationAt(current.AppliedIndex);
         var meta = new SnapshotMeta(current.AppliedIndex, current.AppliedTerm, configuration, configIndex, current.LogTimeMs);
@@ -288,8 +290,6 @@ internal sealed class SnapshotCapture(
     {
         memory.AddCaptured(-_capturedBytes);
         _capturedBytes = 0;
-        if (_hasTurn)
-            turn.Release();
-        _hasTurn = false;
+        turn.Release(_ticket, node.Clock.MonotonicMs);
     }
 }
