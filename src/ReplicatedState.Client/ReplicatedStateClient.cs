@@ -41,6 +41,7 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     }
 
     /// <summary>Returns the channel to a machine, for its generated client.</summary>
+    /// <remarks>The client keeps each channel until it is disposed, so check names that come from outside first.</remarks>
     /// <param name="name">The name of the machine instance; null for <see cref="ReplicatedStateClientOptions.Machine"/>.</param>
     public IStateMachineChannel Machine(string? name = null)
     {
