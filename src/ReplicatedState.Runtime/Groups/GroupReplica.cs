@@ -113,6 +113,7 @@ internal sealed partial class GroupReplica
         Parts.Yielding.Look(nowMs);
         Parts.Handover.Look(nowMs);
         Parts.CommitWatch.Look(nowMs);
+        Parts.Telemetry.ForgetFormerMembers();
         TrimBuffers(nowMs);
         if (Leads)
             Parts.CatchingUp.Lead(_core.Status.HardState, Parts.Log, nowMs);
@@ -148,6 +149,7 @@ internal sealed partial class GroupReplica
         if (Parts.Machine.IsLent)
             return;
         Parts.Watches.AnswerReady(); // for events that the worker's entries emitted
+        Parts.Time.ContinueBacklog(); // waiting queries may take the machine back to the worker
         if (Parts.Hasher.TryBegin() || Parts.Operators.TryBeginTrial() || Parts.Capture.TryBegin() || Parts.Operators.TryBeginInspection())
             return;
         AbandonIfHalted();

@@ -33,6 +33,16 @@ internal sealed class EntryTelemetry(RaftCore core, EntryLatencies latencies, En
 
     public void OnApplied(ulong index) => latencies.OnApplied(index);
 
+    /// <summary>What waits for a removed member would stay until the leader changes.</summary>
+    public void ForgetFormerMembers()
+    {
+        if (core.Role != RaftRole.Leader)
+            return;
+        Configuration members = core.Status.Configuration;
+        latencies.KeepOnly(members);
+        traces.KeepOnly(members);
+    }
+
     public void OnLeaderChanged()
     {
         latencies.OnLeaderChanged();

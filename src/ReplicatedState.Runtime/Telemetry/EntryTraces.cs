@@ -64,6 +64,15 @@ internal sealed class EntryTraces(NodeContext node, RaftCore core, ClusterView v
         }
     }
 
+    public void KeepOnly(Configuration members)
+    {
+        foreach ((RaftId follower, _) in _unacknowledged)
+        {
+            if (!members.IsMember(follower))
+                _unacknowledged.Remove(follower);
+        }
+    }
+
     /// <summary>Another leader may put other entries at the indexes that wait.</summary>
     public void OnLeaderChanged()
     {

@@ -155,6 +155,33 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_backlog_of_timers_waits_for_no_tick_while_queries_keep_the_machine_busy()
+    {
+        TestCluster cluster = OneNode();
+        TestNode node = cluster.Leader;
+        TestCall schedule = node.Command(Tally.Schedule(afterMs: 501, Tally.Add("a", 1), times: 50 * 256));
+        cluster.RunUntil(() => schedule.IsComplete);
+        cluster.RunFor(500);
+        int fired = 0;
+        long untilMs = cluster.Clock.MonotonicMs + (40 * TestCluster.Raft.TickMs);
+        HookedTally.Hook = call =>
+        {
+            if (cluster.Clock.MonotonicMs >= untilMs)
+                return;
+            fired += call == "apply" ? 1 : 0;
+            if (call != "query")
+                return;
+            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1100);
+            node.Query(Tally.TotalOf("a"));
+        };
+
+        node.Query(Tally.TotalOf("a"));
+        cluster.RunUntil(() => cluster.Clock.MonotonicMs >= untilMs);
+
+        Assert.Equal(50 * 256, fired);
+    }
+
+    [Fact]
     public void An_ordered_hash_of_the_state_is_taken_although_the_worker_answers_queries_first()
     {
         TestCluster cluster = OneNode(new AdvancedOptions { ReadIndex = false });

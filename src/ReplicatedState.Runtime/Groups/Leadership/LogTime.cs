@@ -71,7 +71,7 @@ internal sealed class LogTime(
     /// <remarks>A timer that is due exactly at log time waits for <see cref="Look"/>, because it may set itself again for ever.</remarks>
     public void ContinueBacklog()
     {
-        if (machine.Machine is { } current && current.NextTimerMs < current.LogTimeMs && core.Role == RaftRole.Leader)
+        if (machine.Machine is { } current && current.NextTimerMs < current.LogTimeMs && core.Role == RaftRole.Leader && !proposals.HasOwn)
             ProposeTickIfDue(core.Status.Last.Index, core.Clock.MonotonicMs);
     }
 

@@ -45,6 +45,9 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
         [],
         [new ManifestMember(1, "Totals", 1, "map")]);
 
+    /// <summary>The name that scheduled commands carry. A machine that wraps a tally sets its own.</summary>
+    public string Name { get; init; } = "tally";
+
     public static Tally Create() => new();
 
     public static object CreateClient(IStateMachineChannel channel) => channel;
@@ -235,7 +238,7 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
         return XxHash128.HashToUInt128(bytes.WrittenSpan);
     }
 
-    private static ulong Schedule(ref MessagePackReader command, CommandContext context)
+    private ulong Schedule(ref MessagePackReader command, CommandContext context)
     {
         long afterMs = command.ReadInt64();
         byte[] later = command.ReadBytes()!.Value.ToArray();
@@ -243,7 +246,7 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
         long stepMs = command.ReadInt64();
         TimerId timer = default;
         for (int i = 0; i < times; i++)
-            timer = context.Schedule(TimeSpan.FromMilliseconds(afterMs + (i * stepMs)), new MachineCommand("tally", "later", 1, later));
+            timer = context.Schedule(TimeSpan.FromMilliseconds(afterMs + (i * stepMs)), new MachineCommand(Name, "later", 1, later));
         if (command.ReadBoolean())
             throw ExceptionOf("end");
         return timer.Value;

@@ -9,7 +9,7 @@ namespace ReplicatedState.Runtime.Tests.Node.Harness;
 /// </summary>
 internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
 {
-    private readonly Tally _tally = Tally.Create();
+    private readonly Tally _tally = new() { Name = Manifest.Name };
 
     /// <summary>Gets "apply", "query" or "write".</summary>
     public static Action<string>? Hook { get; set; }
