@@ -83,12 +83,12 @@ public sealed record CoreConfig
     public long InflightBytesMax { get; init; } = 8 * 1024 * 1024;
 
     /// <summary>
-    /// The maximum number of bytes in proposals that aren't committed yet. Further proposals get <see cref="ProposeOutcome.Busy"/>.
+    /// The maximum number of bytes in proposals that aren't committed yet. Further commands get <see cref="ProposeOutcome.Busy"/>.
     /// </summary>
     public long UncommittedBytesMax { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>
-    /// The maximum number of bytes in committed proposals that aren't applied yet. Beyond it, proposals get
+    /// The maximum number of bytes in committed proposals that aren't applied yet. Beyond it, commands get
     /// <see cref="ProposeOutcome.Busy"/>.
     /// </summary>
     public long UnappliedBytesMax { get; init; } = 64 * 1024 * 1024;

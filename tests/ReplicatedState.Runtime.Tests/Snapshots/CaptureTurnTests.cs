@@ -26,11 +26,22 @@ public sealed class CaptureTurnTests
     }
 
     [Fact]
-    public void A_group_that_does_not_come_loses_its_place()
+    public void A_late_group_loses_the_turn_to_the_first_that_tries_and_is_awaited_longer_next_time()
     {
         _turn.Release(_groups[0], 1000);
-        Assert.Equal([false, false, true], Try(atMs: 1100, 2, 1, 2));
-        Assert.Equal([1, 2], _woken);
+        Assert.Equal([true, false], Try(atMs: 1100, 2, 1));
+        _turn.Release(_groups[2], 2000);
+        Assert.Equal([false], Try(atMs: 2199, 2));
+        Assert.Equal([true], Try(atMs: 2200, 2));
+    }
+
+    [Fact]
+    public void A_group_that_hangs_is_awaited_only_once()
+    {
+        _turn.Release(_groups[0], 1000);
+        Assert.Equal([true], Try(atMs: 1100, 2));
+        _turn.Release(_groups[2], 2000);
+        Assert.Equal([true], Try(atMs: 2000, 0));
     }
 
     [Theory]
