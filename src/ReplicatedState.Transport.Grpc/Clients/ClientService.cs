@@ -43,7 +43,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);
         call.DeadlineMs = DeadlineOfCaller(context);
         call.Cancellation = context.CancellationToken;
-        call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock);
+        call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock.MonotonicMs);
         return call.Reply.WaitAsync(context.CancellationToken);
     }
 

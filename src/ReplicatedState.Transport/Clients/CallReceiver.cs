@@ -1,6 +1,7 @@
 using System.Buffers;
 using Grpc.Core;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 
@@ -10,35 +11,63 @@ namespace ReplicatedState.Transport.Clients;
 internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream replies, ClientIdentity caller, int replySizeMax)
     : IMessageReceiver
 {
-    private readonly CallBatch _batch = new();
-
+    /// <summary>Takes a <c>RequestBatch</c> of <c>client.proto</c>.</summary>
+    /// <exception cref="InvalidDataException">The bytes aren't a valid message. None of its calls was submitted.</exception>
     public void OnMessage(in ReadOnlySequence<byte> message)
     {
-        _batch.Read(message);
-        while (_batch.TryTake(out StreamCall? call))
+        // Queries may run on this thread, and the calls behind them spend their time meanwhile.
+        long receivedMs = clock.MonotonicMs;
+        PayloadSlab slab = RequestReader.Copy(message, (int)message.Length);
+        try
         {
-            call.Replies = replies;
-            call.ReplySizeMax = replySizeMax;
-            switch (replies.Admit(call.Kind == RequestKind.Watch))
-            {
-                case Admission.Submit or Admission.Refuse when (byte)call.Kind == ClientProtocol.CancelKind:
-                    replies.Cancel(call.Cursor);
-                    call.Refuse(ReplyStatus.Ok, "");
-                    break;
-                case Admission.Submit when call.Kind == RequestKind.Command && replies.RefusesCommands:
-                    call.Refuse(node, ReplyStatus.Overloaded, ClientProtocol.SlowClient);
-                    break;
-                case Admission.Submit:
-                    call.Submit(node, caller, clock);
-                    break;
-                case Admission.Refuse:
-                    call.Refuse(node, ReplyStatus.Overloaded, replies.Refusal);
-                    break;
-                default:
-                    call.Discard();
-                    _batch.Discard();
-                    throw new RpcException(new Status(StatusCode.ResourceExhausted, "The client sends calls without reading its replies."));
-            }
+            // The check creates no objects: a message can have millions of calls, far more than a stream admits.
+            ReadOnlySpan<byte> bytes = slab.Bytes.AsSpan(0, (int)message.Length);
+            for (var batch = new ProtoReader(bytes); TryReadCall(ref batch, out ReadOnlySpan<byte> call);)
+                _ = ClientRequestFields.Parse(call);
+            for (var batch = new ProtoReader(bytes); TryReadCall(ref batch, out ReadOnlySpan<byte> call);)
+                Take(StreamCall.Read(ClientRequestFields.Parse(call), slab, batch.Position - call.Length), receivedMs);
+        }
+        finally
+        {
+            slab.Release();
+        }
+    }
+
+    private static bool TryReadCall(scoped ref ProtoReader batch, out ReadOnlySpan<byte> call)
+    {
+        for (call = default; batch.TryReadField(out int number); batch.Skip())
+        {
+            if (number != ClientProtocol.BatchItem)
+                continue;
+            call = batch.Bytes();
+            return true;
+        }
+
+        return false;
+    }
+
+    private void Take(StreamCall call, long receivedMs)
+    {
+        call.Replies = replies;
+        call.ReplySizeMax = replySizeMax;
+        switch (replies.Admit(call.Kind == RequestKind.Watch))
+        {
+            case Admission.Submit or Admission.Refuse when (byte)call.Kind == ClientProtocol.CancelKind:
+                replies.Cancel(call.Cursor);
+                call.Refuse(ReplyStatus.Ok, "");
+                break;
+            case Admission.Submit when replies.LacksRoomFor(call):
+                call.Refuse(node, ReplyStatus.Overloaded, ClientProtocol.SlowClient);
+                break;
+            case Admission.Submit:
+                call.Submit(node, caller, receivedMs);
+                break;
+            case Admission.Refuse:
+                call.Refuse(node, ReplyStatus.Overloaded, replies.Refusal);
+                break;
+            default:
+                call.Discard();
+                throw new RpcException(new Status(StatusCode.ResourceExhausted, "The client sends calls without reading its replies."));
         }
     }
 }

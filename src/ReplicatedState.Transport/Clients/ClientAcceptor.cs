@@ -12,6 +12,9 @@ namespace ReplicatedState.Transport.Clients;
 internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSink sink, IClock clock, ILogger logger)
 {
     private const long FullLogIntervalMs = 60_000;
+
+    /// <summary>How long a stopping node waits for a client to read its last replies.</summary>
+    private static readonly TimeSpan LastRepliesTimeout = TimeSpan.FromSeconds(1);
     private long _nextFullLogMs = long.MinValue;
 
     /// <summary>Passes a stream's calls to the node, and sends the replies, until the stream ends.</summary>
@@ -36,7 +39,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         await stream.WriteHeadersAsync(headers).ConfigureAwait(false);
         if (!isAdmitted)
             throw Full();
-        Task writing = WriteAsync(replies, stream, ending);
+        using var writingEnds = new CancellationTokenSource();
+        Task writing = WriteAsync(replies, stream, ending, writingEnds.Token);
         try
         {
             var calls = new CallReceiver(node, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
@@ -56,19 +60,28 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         }
         finally
         {
+            // The node has answered its calls before it stops. Without those replies, their outcomes would be unknown.
+            if (transport.Stopping.IsCancellationRequested)
+            {
+                replies.EndWhenWritten();
+                await writing.WaitAsync(LastRepliesTimeout, transport.Settings.Connections.Time, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             // No write may outlast this method. Cancel a write that is blocked because the client doesn't read.
             replies.End();
-            await ending.CancelAsync().ConfigureAwait(false);
+            await writingEnds.CancelAsync().ConfigureAwait(false);
             await writing.ConfigureAwait(false);
         }
     }
 
     /// <summary>A failure of this process, such as a lack of memory, has to end the reading too, or no call would get a reply.</summary>
-    private static async Task WriteAsync(ReplyStream replies, IAcceptedStream stream, CancellationTokenSource ending)
+    private static async Task WriteAsync(
+        ReplyStream replies, IAcceptedStream stream, CancellationTokenSource ending, CancellationToken cancellation)
     {
         try
         {
-            await replies.RunAsync(stream, ending.Token).ConfigureAwait(false);
+            await replies.RunAsync(stream, cancellation).ConfigureAwait(false);
         }
         catch
         {

@@ -1,7 +1,6 @@
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
-using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Transport.Clients;
 
@@ -14,11 +13,11 @@ internal abstract class ClientCall : NodeRequest
     private ReplyStatus _mistakeStatus;
 
     /// <summary>Passes the call to the node, or refuses it if it is malformed or not permitted.</summary>
-    public void Submit(IRequestSink node, ClientIdentity caller, IClock clock)
+    public void Submit(IRequestSink node, ClientIdentity caller, long receivedMs)
     {
         Caller = caller.NameFor(this);
         if (_timeoutMs > 0)
-            DeadlineMs = Math.Min(DeadlineMs, clock.MonotonicMs + (long)Math.Min(_timeoutMs, int.MaxValue));
+            DeadlineMs = Math.Min(DeadlineMs, receivedMs + (long)Math.Min(_timeoutMs, int.MaxValue));
         if (_resultSizeMax > 0)
             ReplySizeMax = (int)Math.Min((ulong)ReplySizeMax, _resultSizeMax);
         if (caller.RefusalOf(Kind) is { } refusal)

@@ -30,15 +30,13 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     private string _sentMembers = "";
     private int _unanswered;
     private int _watches;
-    private bool _ending;
+    private bool _endsWhenAnswered;
+    private bool _endsWhenWritten;
     private volatile bool _ended;
     private volatile HashSet<ulong>? _cancelled;
 
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
-
-    /// <summary>A command's result can't be asked for again, so it is never dropped. Further commands are refused instead.</summary>
-    public bool RefusesCommands => QueuedBytes >= 2 * queuedBytesMax;
 
     private long QueuedBytes
     {
@@ -48,6 +46,17 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
                 return _outgoing.QueuedBytes;
         }
     }
+
+    /// <summary>
+    /// Results of commands, and pages, are never dropped. Further calls are refused instead: new paged queries first, so that the results
+    /// that were begun can be finished.
+    /// </summary>
+    public bool LacksRoomFor(NodeRequest call) => call switch
+    {
+        { Kind: RequestKind.Command } or { Kind: RequestKind.Page, Page: > 0 } => QueuedBytes >= 2 * queuedBytesMax,
+        { Kind: RequestKind.Query, InPages: true } => QueuedBytes >= queuedBytesMax,
+        _ => false,
+    };
 
     /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
     /// <param name="isWatch">Whether it is a watch, which mostly waits. It takes no command's place until <see cref="EndWatch"/>.</param>
@@ -107,28 +116,37 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Queues the reply of a counted call. Called by threads of the node.</summary>
     public void Write(ulong id, in NodeReply reply)
     {
-        lock (_gate)
+        try
         {
-            if (_ended)
-                return;
-            _cancelled?.Remove(id);
-            string? changedMembers = reply.Body.Length <= SmallReplyMax && members?.Invoke() is { } known && known != _sentMembers
-                ? _sentMembers = known
-                : null;
-            int size = NodeReplyCodec.Measure(id, reply, changedMembers);
-            var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
-            writer.Frame(ClientProtocol.BatchItem, size);
-            NodeReplyCodec.Write(ref writer, id, reply, changedMembers);
+            lock (_gate)
+                Append(id, reply);
         }
-
-        _signal.Set();
+        catch
+        {
+            // Probably memory is short. The client's attempt times out, and the stream must not wait for this reply at its end.
+            lock (_gate)
+                _unanswered--;
+            throw;
+        }
+        finally
+        {
+            _signal.Set();
+        }
     }
 
     /// <summary>Reports that the client sends no more calls: <see cref="RunAsync"/> returns when the last one is answered.</summary>
     public void EndWhenAnswered()
     {
         lock (_gate)
-            _ending = true;
+            _endsWhenAnswered = true;
+        _signal.Set();
+    }
+
+    /// <summary>Reports that the node stops: <see cref="RunAsync"/> returns when the queued replies are written.</summary>
+    public void EndWhenWritten()
+    {
+        lock (_gate)
+            _endsWhenWritten = true;
         _signal.Set();
     }
 
@@ -179,12 +197,25 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
             return _outgoing.Take();
     }
 
+    private void Append(ulong id, in NodeReply reply)
+    {
+        if (_ended)
+            return;
+        _cancelled?.Remove(id);
+        string? newMembers = reply.Body.Length <= SmallReplyMax && members?.Invoke() is { } known && known != _sentMembers ? known : null;
+        int size = NodeReplyCodec.Measure(id, reply, newMembers);
+        var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
+        writer.Frame(ClientProtocol.BatchItem, size);
+        NodeReplyCodec.Write(ref writer, id, reply, newMembers);
+        _sentMembers = newMembers ?? _sentMembers;
+    }
+
     private bool TryTake(out WireMessage? message)
     {
         lock (_gate)
         {
             message = _outgoing.Take();
-            return message is not null || !(_ended || (_ending && _unanswered == 0));
+            return message is not null || !(_ended || _endsWhenWritten || (_endsWhenAnswered && _unanswered == 0));
         }
     }
 }

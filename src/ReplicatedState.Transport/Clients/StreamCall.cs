@@ -16,9 +16,6 @@ internal sealed class StreamCall : ClientCall
     /// <summary>The client's id of the call.</summary>
     public ulong Id { get; set; }
 
-    /// <summary>The next call of the same message.</summary>
-    public StreamCall? Next { get; set; }
-
     /// <summary>The stream for the reply.</summary>
     public ReplyStream? Replies { get; set; }
 
@@ -56,7 +53,6 @@ internal sealed class StreamCall : ClientCall
         Payload = default;
         IdempotencyKey = default;
         DeadlineMs = long.MaxValue;
-        Next = null;
         Replies = null;
         ObjectPool<StreamCall>.Return(this, PooledMax);
     }

@@ -1,10 +1,7 @@
-using System.Buffers;
 using Grpc.Core;
-using ReplicatedState.Client;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
-using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -64,32 +61,16 @@ public sealed class ReplyStreamTests
     }
 
     [Fact]
-    public void Commands_are_refused_while_64_MiB_of_results_wait_for_their_client()
+    public async Task A_stream_ends_although_one_of_its_replies_could_not_be_queued()
     {
-        var replies = new ReplyStream(unansweredMax: 1000);
-        byte[] result = new byte[1024 * 1024];
-        int executed = 0;
-        var node = new ScriptedNode((_, request) =>
-        {
-            executed++;
-            request.Payload.Release();
-            request.Complete(new NodeReply { Body = result });
-        });
-        var receiver = new CallReceiver(node, new SystemClock(), replies, new ClientIdentity("client", false, null), int.MaxValue);
-        var command = new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[] { 0x91, 1 } };
-        int size = ClientRequestCodec.Measure(1, command);
-        byte[] message = new byte[ProtoWriter.SizeOfFrame(size)];
-        var writer = new ProtoWriter(message);
-        writer.Frame(ClientProtocol.BatchItem, size);
-        ClientRequestCodec.Write(ref writer, 1, command);
+        var replies = new ReplyStream(unansweredMax: 10, members: static () => throw new InsufficientMemoryException());
+        Task writing = replies.RunAsync(new StuckWriter(), CancellationToken.None);
+        replies.Admit();
+        replies.EndWhenAnswered();
 
-        for (int i = 0; i < 100; i++)
-            receiver.OnMessage(new ReadOnlySequence<byte>(message));
-        Assert.Equal(64, executed);
+        Assert.Throws<InsufficientMemoryException>(() => replies.Write(1, default));
 
-        replies.Take()!.Dispose();
-        receiver.OnMessage(new ReadOnlySequence<byte>(message));
-        Assert.Equal(65, executed);
+        await writing.WaitAsync(Wait.Limit);
     }
 
     [Fact]

@@ -1,0 +1,90 @@
+using System.Buffers;
+using Google.Protobuf;
+using ReplicatedState.Protocol.Client.V1;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Scheduling;
+using ReplicatedState.Transport.Clients;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests.Clients;
+
+public sealed class CallReceiverTests
+{
+    private readonly ReplyStream _replies = new(unansweredMax: 1000);
+    private readonly SetClock _clock = new();
+
+    [Theory]
+    [InlineData(RequestKind.Command, 64)]
+    [InlineData(RequestKind.Page, 64)]
+    [InlineData(RequestKind.Query, 32)]
+    public void Calls_whose_results_are_never_dropped_are_refused_while_too_many_bytes_wait(RequestKind kind, int limitMiB)
+    {
+        byte[] result = new byte[1024 * 1024];
+        var node = new ScriptedNode((_, request) =>
+        {
+            request.Payload.Release();
+            request.Complete(new NodeReply { Body = result, Cursor = 9 });
+        });
+        var call = new ClientRequest { Kind = (Kind)kind, InPages = true, Page = 1 };
+
+        Receive(node, Batch(call, 100));
+        Assert.Equal(limitMiB, node.Requests.Count);
+
+        _replies.Take()!.Dispose();
+        Receive(node, Batch(call, 2));
+        Assert.Equal(limitMiB + 1, node.Requests.Count);
+
+        Receive(node, Batch(new ClientRequest { Kind = Kind.Page, Cursor = 9, Page = 0 }, 1));
+        Assert.Equal(limitMiB + 2, node.Requests.Count); // a result can always be released
+    }
+
+    [Fact]
+    public void The_timeout_of_a_call_includes_the_time_of_those_before_it_in_its_message()
+    {
+        var node = new ScriptedNode((_, _) => _clock.MonotonicMs += 4);
+
+        Receive(node, Batch(new ClientRequest { Kind = Kind.Query, TimeoutMs = 10 }, 3));
+
+        Assert.Equal([10, 10, 10], node.Requests.Select(static asked => asked.DeadlineMs));
+    }
+
+    [Fact]
+    public void No_call_of_a_malformed_message_is_submitted()
+    {
+        ScriptedNode node = ScriptedNode.Echo();
+        byte[] truncatedCall = [0x0A, 1, 0x08];
+
+        Assert.Throws<InvalidDataException>(() => Receive(node, [.. Batch(new ClientRequest { Kind = Kind.Query }, 2), .. truncatedCall]));
+
+        Assert.Empty(node.Requests);
+    }
+
+    [Fact]
+    public void The_calls_of_a_message_take_no_memory_before_their_turn()
+    {
+        byte[] message = Batch(new ClientRequest { Kind = Kind.Query }, 100_000);
+        long? atFirstCall = null;
+        var node = new ScriptedNode((_, _) => atFirstCall ??= GC.GetAllocatedBytesForCurrentThread());
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        Receive(node, message);
+
+        Assert.InRange(atFirstCall!.Value - before, 0, 4L * message.Length);
+    }
+
+    private static byte[] Batch(ClientRequest call, int times) =>
+        new RequestBatch { Requests = { Enumerable.Repeat(call, times) } }.ToByteArray();
+
+    private void Receive(ScriptedNode node, byte[] message) =>
+        new CallReceiver(node, _clock, _replies, new ClientIdentity("client", false, null), int.MaxValue)
+            .OnMessage(new ReadOnlySequence<byte>(message));
+
+    private sealed class SetClock : IClock
+    {
+        public long MonotonicMs { get; set; }
+
+        public long MonotonicUs => MonotonicMs * 1000;
+
+        public long WallMs => MonotonicMs;
+    }
+}
