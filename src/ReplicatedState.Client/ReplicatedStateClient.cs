@@ -62,8 +62,7 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
         {
             try
             {
-                foreach ((MachineRoute route, _) in _machines.Values)
-                    await route.CloseSessionsAsync(timeout.Token).ConfigureAwait(false);
+                await Task.WhenAll(_machines.Values.Select(entry => entry.Route.CloseSessionsAsync(timeout.Token))).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (timeout.IsCancellationRequested)
             {

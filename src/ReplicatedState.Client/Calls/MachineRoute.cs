@@ -122,27 +122,19 @@ internal sealed class MachineRoute
             ReaderWait.End();
     }
 
-    /// <summary>Closes the sessions of the group, with one attempt for each. Sessions that remain open expire.</summary>
-    public async ValueTask CloseSessionsAsync(CancellationToken cancellationToken)
-    {
-        foreach (ClientSession session in Sessions.TakeAll())
-            await CloseSessionAsync(session, cancellationToken).ConfigureAwait(false);
-    }
+    /// <summary>Closes the sessions of the group. Sessions that remain open expire.</summary>
+    public Task CloseSessionsAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(Sessions.TakeAll().Select(session => CloseSessionAsync(session, cancellationToken)));
 
-    private async Task CloseSessionAsync(ClientSession session, CancellationToken cancellationToken)
-    {
-        var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
-        AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
-        outcome.Reply.Body.Dispose();
-    }
+    private Task CloseUnusedAsync(ClientSession session) => CloseSessionAsync(session, CancellationToken.None);
 
     /// <summary>Looks for the leader, which may have changed since the session was used. Without one, the session expires.</summary>
-    private async Task CloseUnusedAsync(ClientSession session)
+    private async Task CloseSessionAsync(ClientSession session, CancellationToken cancellationToken)
     {
         var call = new SessionCall(_environment, this, ClientCallKind.CloseSession, session);
         var outcome = AttemptOutcome.Retry(TimeSpan.Zero);
         for (int left = CloseAttemptsMax; left > 0 && outcome.RetryAfter == TimeSpan.Zero && !session.IsAbandoned; left--)
-            outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
+            outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
         outcome.Reply.Body.Dispose();
     }
 

@@ -208,6 +208,24 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public async Task Disposing_the_client_asks_the_present_leaders_of_all_machines_at_once()
+    {
+        var closed = new TaskCompletionSource<EndpointReply>();
+        var cluster = new ScriptedCluster(sent => sent.Kind != ClientCallKind.CloseSession ? Task.FromResult(Reply.Ok())
+            : sent.Address != "b:1" ? Task.FromResult(Reply.NotLeader("b:1"))
+            : closed.Task);
+        var client = new TestClient(cluster);
+        foreach (string machine in new[] { "bank", "shop" })
+            (await client.Client.Machine(machine).CommandAsync(TestClient.Request("x"), default)).Dispose();
+
+        Task disposal = client.DisposeAsync().AsTask();
+
+        Assert.Equal(["bank", "shop"], cluster.Log.Where(sent => sent.Address == "b:1").Select(sent => sent.Machine).Order());
+        closed.SetResult(Reply.Of(ReplyStatus.Ok));
+        await disposal;
+    }
+
+    [Fact]
     public async Task A_command_fails_if_no_session_can_be_opened_and_the_next_command_tries_again()
     {
         bool leads = false;
