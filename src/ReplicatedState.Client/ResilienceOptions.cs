@@ -24,7 +24,7 @@ public sealed class ResilienceOptions
 
     /// <summary>
     /// The factor by which each delay is longer than the previous one (<c>resilience.retry_backoff_factor</c>). At least 1; the default is
-    /// 2.
+    /// 2. During an election, one call at a time repeats its second delay, unless <see cref="MaxRetries"/> is set.
     /// </summary>
     public double RetryBackoffFactor { get; set; } = 2.0;
 

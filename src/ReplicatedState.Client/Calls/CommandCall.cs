@@ -11,11 +11,9 @@ namespace ReplicatedState.Client.Calls;
 /// mean that <em>this attempt</em> was not executed. If no earlier attempt can have been executed either, the command gets another session.
 /// Otherwise that could execute it twice. It then waits for room in a full session; in the other cases its outcome is unknown.
 /// </remarks>
-internal sealed class CommandCall : RetriedCall
+internal sealed class CommandCall : PooledCall<CommandCall>
 {
-    private MachineRoute _route = null!;
     private SessionSlot _slot;
-    private RequestBuffer? _request;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
     private DateTimeOffset _keyUsedAt;
@@ -28,28 +26,11 @@ internal sealed class CommandCall : RetriedCall
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
     public override TimeSpan Lifetime => Min(Environment.CallTimeout, new TimeSpan(Environment.Options.SessionTtl.Ticks / 2));
 
-    protected override PreferredEndpoint Preferred => _route.Leader;
+    protected override PreferredEndpoint Preferred => Route.Leader;
 
-    protected override RetryWait LeaderWait => _route.LeaderWait;
+    protected override RetryWait LeaderWait => Route.LeaderWait;
 
-    protected override CancelledCalls Cancelled => _route.CancelledCommands;
-
-    /// <summary>Takes a call for a machine from the pool. <see cref="Begin"/> follows.</summary>
-    public static CommandCall Rent(CallEnvironment environment, MachineRoute route)
-    {
-        CommandCall call = ObjectPool<CommandCall>.Take() ?? new CommandCall();
-        call.Attach(environment);
-        call._route = route;
-        return call;
-    }
-
-    /// <summary>Pools a finished call whose first attempt succeeded.</summary>
-    public void Recycle()
-    {
-        Detach();
-        _route = null!;
-        ObjectPool<CommandCall>.Return(this, PooledMax);
-    }
+    protected override CancelledCalls Cancelled => Route.CancelledCommands;
 
     /// <summary>Starts a call with an encoded command. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded command.</param>
@@ -59,7 +40,7 @@ internal sealed class CommandCall : RetriedCall
     public void Begin(RequestBuffer request, ReadOnlyMemory<byte> key, SeenHistory seen, string? caller)
     {
         Seen = seen;
-        _request = request;
+        Request = request;
         _key = key;
         _caller = caller;
         if (!key.IsEmpty)
@@ -69,10 +50,10 @@ internal sealed class CommandCall : RetriedCall
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>
     public void Finish()
     {
-        _route.Sessions.Return(_slot, _resultBytes);
+        Route.Sessions.Return(_slot, _resultBytes);
         (_slot, _resultBytes, _wasQueued) = (default, null, false);
         ReturnRoom();
-        _request = null;
+        Request = null;
         _key = default;
         _caller = null;
     }
@@ -80,10 +61,10 @@ internal sealed class CommandCall : RetriedCall
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
         // A command with a slot never waits for a turn, because those that have one may wait for it.
-        if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = _route.Turns.TryTake(1)))
+        if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = Route.Turns.TryTake(1)))
             return TakeTurnAsync(cancellationToken);
-        if (_room == 0 && _request!.Written.Length > CallWindow.SmallBytesMax)
-            return TakeRoomAsync(_request.Written.Length, cancellationToken);
+        if (_room == 0 && Request!.Written.Length > CallWindow.SmallBytesMax)
+            return TakeRoomAsync(Request.Written.Length, cancellationToken);
 
         // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
         if (MayHaveExecuted && !_key.IsEmpty
@@ -96,7 +77,7 @@ internal sealed class CommandCall : RetriedCall
             _slot = default;
         }
 
-        bool isReady = !_slot.IsEmpty || !_key.IsEmpty || _route.Sessions.TryTake(out _slot);
+        bool isReady = !_slot.IsEmpty || !_key.IsEmpty || Route.Sessions.TryTake(out _slot);
         return isReady ? ValueTask.CompletedTask : TakeSlotAsync(cancellationToken);
     }
 
@@ -109,7 +90,7 @@ internal sealed class CommandCall : RetriedCall
             new ClientRequest
             {
                 Kind = ClientCallKind.Command,
-                Machine = _route.Machine,
+                Machine = Route.Machine,
                 Session = _slot.Session?.Id ?? 0,
                 Owner = _slot.Session,
                 Sequence = _slot.Sequence,
@@ -117,7 +98,7 @@ internal sealed class CommandCall : RetriedCall
                 IdempotencyKey = _key,
                 Caller = _caller,
                 TraceParent = TraceParent,
-                Payload = _request!.Written,
+                Payload = Request!.Written,
                 Timeout = Environment.AttemptTimeout(remaining),
                 TimeoutInQueue = remaining,
             },
@@ -132,7 +113,7 @@ internal sealed class CommandCall : RetriedCall
 
         // A full session only gains room when its first command ends, so that one doesn't sit out its delay.
         return LacksRoom && _wasBehindOthers && !_slot.IsEmpty
-            ? new(_route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
+            ? new(Route.Sessions.WaitUntilFirstAsync(_slot, new RetryWait(Environment.Options.TimeProvider), delay, cancellationToken))
             : base.WaitAsync(delay, cancellationToken);
     }
 
@@ -141,11 +122,11 @@ internal sealed class CommandCall : RetriedCall
         bool isFull = reply.Status == ReplyStatus.WindowExceeded;
         if (_slot.IsEmpty || (MayHaveExecuted && !isFull))
             return AttemptOutcome.Failed(End(Refusal.ToException(reply)));
-        _route.Sessions.Retire(_slot.Session!, isFull);
+        Route.Sessions.Retire(_slot.Session!, isFull);
         if (MayHaveExecuted && reply.Code != ReplyCodes.NeverExecuted)
             return RetryLater();
         MayHaveExecuted = false;
-        _route.Sessions.Return(_slot);
+        Route.Sessions.Return(_slot);
         _slot = default;
         if (isFull)
             ReturnRoom(); // the results that have filled the session have lowered the number of turns
@@ -161,15 +142,15 @@ internal sealed class CommandCall : RetriedCall
     {
         base.NoteResult(reply, endpoint);
         _resultBytes = reply.Body.Bytes.Length;
-        _route.Reader.MoveTo(endpoint);
-        _route.LeaderWait.End();
-        _route.ReaderWait.End();
+        Route.Reader.MoveTo(endpoint);
+        Route.LeaderWait.End();
+        Route.ReaderWait.End();
     }
 
     /// <summary>Waits for half of the remaining time at most. Under a lasting overload, every command would be sent too late.</summary>
     private async ValueTask TakeRoomAsync(int bytes, CancellationToken cancellationToken)
     {
-        ValueTask<bool> room = _route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken);
+        ValueTask<bool> room = Route.Window.TryTakeAsync(bytes, Max(Remaining / 2, TimeSpan.Zero), cancellationToken);
         _wasQueued |= !room.IsCompleted;
         if (!await room.ConfigureAwait(false))
             throw new OverloadedException(
@@ -183,7 +164,7 @@ internal sealed class CommandCall : RetriedCall
     {
         ReturnRoom(); // commands with a turn may wait for it
         _wasQueued = true;
-        _hasTurn = await _route.Turns.TryTakeAsync(1, Max(Remaining * 0.75, TimeSpan.Zero), cancellationToken).ConfigureAwait(false);
+        _hasTurn = await Route.Turns.TryTakeAsync(1, Max(Remaining * 0.75, TimeSpan.Zero), cancellationToken).ConfigureAwait(false);
         if (!_hasTurn)
             throw new OverloadedException(
                 "The command has waited too long behind this client's unanswered commands. "
@@ -198,9 +179,9 @@ internal sealed class CommandCall : RetriedCall
     private void ReturnRoom()
     {
         if (_room > 0)
-            _route.Window.Return(_room);
+            Route.Window.Return(_room);
         if (_hasTurn)
-            _route.Turns.Return(1);
+            Route.Turns.Return(1);
         (_room, _hasTurn) = (0, false);
     }
 
@@ -210,8 +191,8 @@ internal sealed class CommandCall : RetriedCall
         {
             // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end and error.
             if (!_wasQueued)
-                await _route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
-            if (!_route.Sessions.TryTake(out _slot))
+                await Route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
+            if (!Route.Sessions.TryTake(out _slot))
                 await TakeSlotInTimeAsync(cancellationToken).ConfigureAwait(false);
             if (Remaining <= TimeSpan.Zero)
                 throw Expire();
@@ -229,7 +210,7 @@ internal sealed class CommandCall : RetriedCall
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
         try
         {
-            _slot = await _route.Sessions.TakeAsync(either.Token).ConfigureAwait(false);
+            _slot = await Route.Sessions.TakeAsync(either.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {

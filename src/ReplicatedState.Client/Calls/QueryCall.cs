@@ -8,10 +8,8 @@ namespace ReplicatedState.Client.Calls;
 /// Any node can answer at any consistency. Queries that only the leader can answer on its own go to the leader; the others go to the first
 /// configured node. A node's own client asks that node first while it can answer: another node answers too, and would be asked for ever.
 /// </remarks>
-internal sealed class QueryCall : RetriedCall
+internal sealed class QueryCall : PooledCall<QueryCall>
 {
-    private MachineRoute _route = null!;
-    private RequestBuffer? _request;
     private ReadConsistency _consistency;
     private bool _ownSession;
     private bool _hasTurn;
@@ -29,34 +27,17 @@ internal sealed class QueryCall : RetriedCall
         get
         {
             (IClientEndpoint preferred, IClientEndpoint own) = (base.Target, Environment.Directory.First);
-            return preferred != own && !WasSent && _route.AsksOwnNode(_consistency.Level) ? own : preferred;
+            return preferred != own && !WasSent && Route.AsksOwnNode(_consistency.Level) ? own : preferred;
         }
     }
 
-    protected override PreferredEndpoint Preferred => _route.PreferredFor(_consistency.Level);
+    protected override PreferredEndpoint Preferred => Route.PreferredFor(_consistency.Level);
 
     protected override bool IsLocal => _consistency.Level == ConsistencyLevel.Local;
 
-    protected override RetryWait LeaderWait => _route.ReaderWait;
+    protected override RetryWait LeaderWait => Route.ReaderWait;
 
-    protected override CancelledCalls Cancelled => _route.CancelledQueries(_consistency.Level);
-
-    /// <summary>Takes a call for a machine from the pool. <see cref="Begin"/> follows.</summary>
-    public static QueryCall Rent(CallEnvironment environment, MachineRoute route)
-    {
-        QueryCall call = ObjectPool<QueryCall>.Take() ?? new QueryCall();
-        call.Attach(environment);
-        call._route = route;
-        return call;
-    }
-
-    /// <summary>Pools a finished call whose first attempt succeeded.</summary>
-    public void Recycle()
-    {
-        Detach();
-        _route = null!;
-        ObjectPool<QueryCall>.Return(this, PooledMax);
-    }
+    protected override CancelledCalls Cancelled => Route.CancelledQueries(_consistency.Level);
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>
     /// <param name="request">The encoded query.</param>
@@ -66,7 +47,7 @@ internal sealed class QueryCall : RetriedCall
     /// </param>
     public void Begin(RequestBuffer request, ReadConsistency consistency, SeenHistory seen)
     {
-        _request = request;
+        Request = request;
         WasSent = false;
         _ownSession = consistency == ReadConsistency.Session;
         _consistency = seen.Resolve(consistency);
@@ -76,7 +57,7 @@ internal sealed class QueryCall : RetriedCall
     /// <summary>Ends the call.</summary>
     public void Finish()
     {
-        _request = null;
+        Request = null;
         ReturnTurn();
     }
 
@@ -93,7 +74,7 @@ internal sealed class QueryCall : RetriedCall
 
         // First attempts pass the queue, so under a lasting load it may hardly move. The query then competes with them.
         TimeSpan patience = Max(Remaining / 4, TimeSpan.Zero);
-        _hasTurn = await _route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
+        _hasTurn = await Route.RefusedQueries.TryTakeAsync(1, patience, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
@@ -105,12 +86,12 @@ internal sealed class QueryCall : RetriedCall
             new ClientRequest
             {
                 Kind = ClientCallKind.Query,
-                Machine = _route.Machine,
+                Machine = Route.Machine,
                 Consistency = _consistency,
                 InPages = InPages,
                 Withdrawal = InPages ? cancellationToken : default,
                 TraceParent = TraceParent,
-                Payload = _request!.Written,
+                Payload = Request!.Written,
                 Timeout = Environment.AttemptTimeout(remaining),
                 TimeoutInQueue = remaining,
             },
@@ -128,11 +109,11 @@ internal sealed class QueryCall : RetriedCall
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);
-        _route.EndReaderWaitAfter(_consistency.Level);
+        Route.EndReaderWaitAfter(_consistency.Level);
         if (reply.Body.Bytes.Length is > ClientProtocol.SmallResultMax and int bytes)
         {
-            int average = _route.LargeResultBytes;
-            _route.LargeResultBytes = average + ((bytes - average) / 4);
+            int average = Route.LargeResultBytes;
+            Route.LargeResultBytes = average + ((bytes - average) / 4);
         }
     }
 
@@ -141,7 +122,7 @@ internal sealed class QueryCall : RetriedCall
     private void ReturnTurn()
     {
         if (_hasTurn)
-            _route.RefusedQueries.Return(1);
+            Route.RefusedQueries.Return(1);
         _hasTurn = false;
     }
 }

@@ -4,15 +4,8 @@ using ReplicatedState.Client.Sessions;
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>One call of a user, from its first attempt to its end. Not safe for concurrent use.</summary>
-/// <remarks>
-/// A call object whose first attempt succeeded is in its initial state, and is pooled. One that was retried is left to the garbage
-/// collector.
-/// </remarks>
 internal abstract partial class RetriedCall
 {
-    /// <summary>The pools belong to the process, so that a client of many instances doesn't keep a burst for each.</summary>
-    protected const int PooledMax = 4096;
-
     /// <summary>Longer than an election, so that a client stays with its node while the group only changes leaders.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
@@ -80,6 +73,9 @@ internal abstract partial class RetriedCall
     /// <summary>Where the call waits while it finds no leader; null if it needs none.</summary>
     protected virtual RetryWait? LeaderWait => null;
 
+    /// <summary>Whether the call may ask often during an election: an attempt is cheap, and its result helps the others.</summary>
+    protected virtual bool MayPoll => true;
+
     /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
     protected virtual CancelledCalls? Cancelled => null;
 
@@ -127,7 +123,7 @@ internal abstract partial class RetriedCall
     public virtual async ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
         if (delay > TimeSpan.Zero && LacksLeader && !_wasWoken && LeaderWait is { } wait)
-            _wasWoken = await wait.WaitAsync(delay, cancellationToken).ConfigureAwait(false);
+            _wasWoken = await WaitForLeaderAsync(wait, delay, cancellationToken).ConfigureAwait(false);
         else
             await Task.Delay(delay, Environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
     }
@@ -171,6 +167,21 @@ internal abstract partial class RetriedCall
         if (delay is { } wait && Environment.Options.OwnNode is not null && !_hasLostPatience)
             delay = Min(wait, Max(Patience - (Lifetime - Remaining), Environment.Options.Resilience.RetryDelay));
         return Retry(delay);
+    }
+
+    /// <summary>Growing delays would miss the end of an election by about its length. So one of the calls keeps its delay short.</summary>
+    private async ValueTask<bool> WaitForLeaderAsync(RetryWait wait, TimeSpan delay, CancellationToken cancellationToken)
+    {
+        bool polls = MayPoll && _schedule.CanShorten && Lifetime - Remaining < Patience && wait.TryBeginPoll();
+        try
+        {
+            return await wait.WaitAsync(polls ? Min(delay, _schedule.Shorten()) : delay, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (polls)
+                wait.EndPoll();
+        }
     }
 
     /// <summary>

@@ -3,9 +3,15 @@ namespace ReplicatedState.Client.Calls;
 /// <summary>Decides when a call is retried: at once while another node can be asked, then after increasing delays.</summary>
 internal struct RetrySchedule(ResilienceOptions options)
 {
+    /// <summary>How many of the first delays count as short.</summary>
+    private const int ShortWaits = 2;
+
     private int _retries;
     private int _hops;
     private int _waits;
+
+    /// <summary>Whether <see cref="Shorten"/> is of use. With a limit of retries, it would use them up before an election ends.</summary>
+    public readonly bool CanShorten => _waits > ShortWaits && options.MaxRetries is null;
 
     /// <summary>Retries at once on another node, until all nodes were asked since the last delay; then after a delay.</summary>
     /// <returns>The delay; null if no retry is left.</returns>
@@ -30,6 +36,13 @@ internal struct RetrySchedule(ResilienceOptions options)
 
     /// <summary>Makes the next delay as short as the first.</summary>
     public void RestartDelays() => _waits = 0;
+
+    /// <summary>Returns a short delay in place of the latest one. Later delays grow from there.</summary>
+    public TimeSpan Shorten()
+    {
+        _waits = ShortWaits - 1;
+        return Wait();
+    }
 
     private bool MayRetry() => options.EnableRetry && _retries++ < (options.MaxRetries ?? int.MaxValue);
 

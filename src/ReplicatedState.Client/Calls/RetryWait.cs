@@ -6,6 +6,12 @@ namespace ReplicatedState.Client.Calls;
 internal sealed class RetryWait(TimeProvider time)
 {
     private TaskCompletionSource? _reached;
+    private bool _isPolled;
+
+    /// <summary>Lets one call at a time wait only briefly, until <see cref="EndPoll"/>. Its result ends the waits of the others.</summary>
+    public bool TryBeginPoll() => !Interlocked.Exchange(ref _isPolled, true);
+
+    public void EndPoll() => Volatile.Write(ref _isPolled, false);
 
     /// <summary>Waits for the delay at most, and returns whether the wait ended early.</summary>
     /// <exception cref="OperationCanceledException">The token was cancelled.</exception>

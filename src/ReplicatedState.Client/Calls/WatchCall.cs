@@ -34,6 +34,10 @@ internal sealed class WatchCall : RetriedCall
 
     protected override PreferredEndpoint Preferred => _isFromNow ? _route.Leader : _route.Watched;
 
+    protected override RetryWait LeaderWait => _route.ReaderWait;
+
+    protected override bool MayPoll => false;
+
     /// <summary>Another cluster of the same epoch would accept the position, and skip its own events before it.</summary>
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {

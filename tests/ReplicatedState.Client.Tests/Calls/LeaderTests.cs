@@ -101,7 +101,9 @@ public sealed class LeaderTests
 
         var error = await Assert.ThrowsAsync<NotLeaderException>(() => call);
         Assert.NotNull(error.LeaderAddress);
-        Assert.InRange(cluster.Commands.Length, 4, 40);
+
+        // Rounds of three attempts: 32 with the shortest delays of the first 3 s, and 6 with the growing ones after that.
+        Assert.InRange(cluster.Commands.Length, 4, 3 * (32 + 6));
     }
 
     [Theory]

@@ -86,6 +86,19 @@ public sealed class LeaderWaitTests
     }
 
     [Fact]
+    public async Task A_watch_is_retried_when_a_command_finds_the_leader()
+    {
+        var cluster = new ScriptedCluster(sent => sent.Kind == ClientCallKind.Watch ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok());
+        await using TestClient client = Patient(cluster);
+        _ = EventWatch.WatchAsync(client.Client.Machine(), 1, "texts", static (ref _) => 0, EventPosition.Now, default).AnyAsync().AsTask();
+
+        await client.CommandAsync("later");
+        await Task.Run(() => client.Time.Advance(Moment));
+
+        Assert.Equal(2, cluster.Log.Count(sent => sent.Kind == ClientCallKind.Watch));
+    }
+
+    [Fact]
     public async Task A_waiting_call_ends_when_it_is_cancelled()
     {
         await using TestClient client = Patient(new ScriptedCluster(_ => Reply.Of(ReplyStatus.NoLeader)));

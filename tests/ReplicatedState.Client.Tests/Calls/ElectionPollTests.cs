@@ -1,0 +1,56 @@
+using ReplicatedState.Client.Tests.Scripted;
+
+namespace ReplicatedState.Client.Tests.Calls;
+
+/// <summary>When calls ask for a leader, with the default delays and without jitter.</summary>
+public sealed class ElectionPollTests
+{
+    private readonly List<int> _attemptsMs = [];
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_single_call_repeats_its_second_delay_for_three_seconds_and_then_backs_off(bool isCommand)
+    {
+        await RunAsync(client => isCommand ? client.CommandAsync("x") : client.QueryAsync("x"), electedAtMs: 5000);
+
+        Assert.Equal([0, .. Enumerable.Range(0, 16).Select(static poll => 100 + (200 * poll)), 3500, 4300, 5900], _attemptsMs);
+    }
+
+    [Fact]
+    public async Task One_of_many_calls_polls_and_the_others_follow_it_to_the_leader()
+    {
+        await RunAsync(client => Task.WhenAll(Enumerable.Range(0, 100).Select(_ => client.CommandAsync("x"))), electedAtMs: 1600);
+
+        Assert.Equal(1701, _attemptsMs[^1]);
+        Assert.Equal((100 * 6) + 4, _attemptsMs.Count);
+    }
+
+    [Theory]
+    [InlineData(1, 10)]
+    [InlineData(9000, null)]
+    public async Task A_large_call_or_one_with_limited_retries_backs_off_at_once(int bytes, int? retries)
+    {
+        await RunAsync(client => client.CommandAsync(new string('x', bytes)), electedAtMs: 1600, retries);
+
+        Assert.Equal([0, 100, 300, 700, 1500, 3100], _attemptsMs);
+    }
+
+    /// <summary>Without the test's context, a timer continues its call at once.</summary>
+    private Task RunAsync(Func<TestClient, Task> begin, int electedAtMs, int? retries = null) => Task.Run(async () =>
+    {
+        int nowMs = 0;
+        var cluster = new ScriptedCluster(sent =>
+        {
+            if (sent.Kind != ClientCallKind.CloseSession)
+                _attemptsMs.Add(nowMs);
+            return nowMs < electedAtMs ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok();
+        });
+        await using var client =
+            new TestClient(cluster, options => (options.Resilience.Jitter, options.Resilience.MaxRetries) = (static () => 1, retries));
+        Task calls = begin(client);
+        while (nowMs++ < 10_000)
+            client.Time.Advance(TimeSpan.FromMilliseconds(1));
+        await TestClient.UntilAsync(() => calls.IsCompletedSuccessfully);
+    });
+}
