@@ -4,6 +4,7 @@ using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Rehearsal;
 using ReplicatedState.Runtime.Scheduling;
@@ -37,6 +38,9 @@ internal sealed partial class NodeService(
 
     /// <summary>How long a thread of the node may still take after the host's timeout. A command or query may hang in it.</summary>
     private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>Half of the time after which <c>docker stop</c> kills a process.</summary>
+    private static readonly TimeSpan DrainDelay = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private Task? _stopping;
@@ -81,6 +85,7 @@ internal sealed partial class NodeService(
     public Task StoppingAsync(CancellationToken cancellationToken)
     {
         _ = StopWithoutLeaderAsync(cancellationToken);
+        _ = DrainIfSlowAsync();
         return Task.CompletedTask;
     }
 
@@ -117,6 +122,22 @@ internal sealed partial class NodeService(
 
         await StopNodeAsync().ConfigureAwait(false);
         client.Client.EndRetries();
+    }
+
+    /// <summary>A long request, or a slow service, can use up the time in which the node would transfer its leadership.</summary>
+    private async Task DrainIfSlowAsync()
+    {
+        await Task.Delay(DrainDelay, TimeProvider.System, lifetime.ApplicationStopped)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        try
+        {
+            if (Volatile.Read(ref _stopping) is null)
+                new ClusterAdmin(node).SetDrained(true);
+        }
+        catch (NodeStoppedException)
+        {
+            // The node has failed, and leads nothing.
+        }
     }
 
     private bool HasLeaders() =>

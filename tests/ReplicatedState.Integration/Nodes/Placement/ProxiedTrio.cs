@@ -40,6 +40,8 @@ internal sealed class ProxiedTrio : IAsyncDisposable
     /// <summary>All addresses that the clients were given or told.</summary>
     public ConcurrentBag<string> Learned { get; } = [];
 
+    public Action<IServiceCollection>? AddServices { get; init; }
+
     public T Service<T>(int node)
         where T : notnull => _nodes[node]!.Services.GetRequiredService<T>();
 
@@ -54,6 +56,7 @@ internal sealed class ProxiedTrio : IAsyncDisposable
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = _data });
         builder.Logging.ClearProviders();
+        AddServices?.Invoke(builder.Services);
         builder.AddReplicatedState(consensus =>
         {
             (consensus.NodeId, consensus.BindPort, consensus.HttpPort) = ($"n{node}", BindPorts[node], _httpPorts[node]);
