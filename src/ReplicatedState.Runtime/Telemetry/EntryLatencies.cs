@@ -51,14 +51,7 @@ internal sealed class EntryLatencies(NodeMetrics metrics, string group, ClusterV
             metrics.Apply.Record(clock.MonotonicUs - sinceUs, _group);
     }
 
-    public void KeepOnly(Configuration members)
-    {
-        foreach ((RaftId follower, _) in _unacknowledged)
-        {
-            if (!members.IsMember(follower))
-                _unacknowledged.Remove(follower);
-        }
-    }
+    public void KeepOnly(Configuration members) => _unacknowledged.KeepOnly(members);
 
     /// <summary>Another leader may put other entries at the indexes that wait.</summary>
     public void OnLeaderChanged()

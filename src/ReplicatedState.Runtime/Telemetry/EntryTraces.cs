@@ -64,14 +64,7 @@ internal sealed class EntryTraces(NodeContext node, RaftCore core, ClusterView v
         }
     }
 
-    public void KeepOnly(Configuration members)
-    {
-        foreach ((RaftId follower, _) in _unacknowledged)
-        {
-            if (!members.IsMember(follower))
-                _unacknowledged.Remove(follower);
-        }
-    }
+    public void KeepOnly(Configuration members) => _unacknowledged.KeepOnly(members);
 
     /// <summary>Another leader may put other entries at the indexes that wait.</summary>
     public void OnLeaderChanged()
