@@ -53,7 +53,7 @@ public sealed partial class RaftCore
         _configurations = new ConfigurationHistory(log.Snapshot);
         _progress = new ProgressTable(config);
         _logClock = new LogClock(config.Self);
-        _term = boot.HardState.Term;
+        _term = _termAtStart = boot.HardState.Term;
         _vote = boot.HardState.Vote;
         _commit = Math.Max(boot.HardState.Commit, log.Snapshot.Index);
         _applied = boot.Applied;
@@ -138,7 +138,7 @@ public sealed partial class RaftCore
 
     private void ReadConfigurations(ILogReader log)
     {
-        var window = new Entry[64];
+        var window = new Entry[Math.Min(log.LastIndex, 1024)]; // each read may be a request to a database
         // The snapshot has the newest configuration of the entries that it covers. Those that the log still keeps can be gigabytes.
         for (ulong next = Math.Max(log.FirstIndex, log.Snapshot.Index + 1); next <= log.LastIndex;)
         {

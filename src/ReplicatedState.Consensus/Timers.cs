@@ -3,6 +3,7 @@ namespace ReplicatedState.Consensus;
 // The core measures time in ticks. It has an election timer, with which a leader checks its quorum, and a heartbeat timer.
 public sealed partial class RaftCore
 {
+    private readonly ulong _termAtStart;
     private int _electionElapsed;
     private int _electionTimeoutTicks;
     private int _campaigns;
@@ -42,6 +43,10 @@ public sealed partial class RaftCore
     /// Shortens a follower's present election timeout, so that it probably campaigns before the other voters. It campaigns at once if that
     /// time has passed. Later timeouts are random again.
     /// </summary>
+    /// <remarks>
+    /// A node that knows no leader, and has seen no election since its start, waits only a heartbeat interval. That needs pre-vote and
+    /// check-quorum: with them, the campaign can't depose a leader that the others hear.
+    /// </remarks>
     public void HastenElection()
     {
         if (_halted || _role != RaftRole.Follower)
@@ -50,6 +55,12 @@ public sealed partial class RaftCore
         // A voter whose ticks come later may still take the leader for alive, or still abstain. So the campaign waits one more tick.
         int earliest = Math.Max(_config.ElectionTicksMin, _abstainTicksLeft > 0 ? _config.AbstainTicks : 0);
         _electionTimeoutTicks = Math.Min(_electionTimeoutTicks, earliest + 1);
+        if (_term == _termAtStart && _leader.IsNone && _abstainTicksLeft == 0 && _config is { PreVote: true, CheckQuorum: true })
+        {
+            // The timeout itself gets no shorter, because it applies again if a leader is heard meanwhile.
+            _electionElapsed = Math.Max(_electionElapsed, _electionTimeoutTicks - _config.HeartbeatTicks);
+        }
+
         CampaignIfDue();
     }
 

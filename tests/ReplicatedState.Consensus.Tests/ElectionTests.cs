@@ -46,6 +46,30 @@ public sealed class ElectionTests
         Assert.Equal(RaftRole.Follower, alone.Status.Role);
     }
 
+    [Theory]
+    [InlineData(true, true, 1)]
+    [InlineData(false, true, 11)]
+    [InlineData(true, false, 11)]
+    public void A_hastened_node_that_has_just_started_waits_one_heartbeat_if_it_can_depose_nobody(bool preVote, bool checks, int ticks)
+    {
+        TestNode alone = new TestCluster(3, config => config with { ElectionTicksMax = 1000, PreVote = preVote, CheckQuorum = checks })[1];
+
+        alone.Core.HastenElection();
+
+        Assert.Equal(ticks, TicksUntilItCampaigns(alone));
+    }
+
+    [Fact]
+    public void A_hastened_node_that_then_hears_a_leader_waits_a_whole_timeout()
+    {
+        TestNode alone = new TestCluster(3)[1];
+        alone.Core.HastenElection();
+
+        alone.Step(new Message { Kind = MessageKind.Heartbeat, From = new RaftId(2), To = alone.Id, Term = alone.Status.HardState.Term });
+
+        Assert.InRange(TicksUntilItCampaigns(alone), 10, 11);
+    }
+
     [Fact]
     public void After_a_start_a_hastened_follower_waits_until_the_other_voters_have_stopped_abstaining()
     {
@@ -324,7 +348,7 @@ public sealed class ElectionTests
     {
         node.Outbox.Clear();
         int ticks = 0;
-        for (; !node.Outbox.Any(m => m.Kind == MessageKind.PreVote); ticks++)
+        for (; ticks < 10_000 && !node.Outbox.Any(m => m.Kind is MessageKind.PreVote or MessageKind.Vote); ticks++)
             node.Tick();
         return ticks;
     }

@@ -261,11 +261,13 @@ internal sealed class ClusterFormation(
 
     private void OfferToEmptyMembers(long nowMs)
     {
-        _nextOfferMs = nowMs + OfferIntervalMs;
         foreach (Peer peer in peers.All)
         {
             if (peer.Greeting is { Cluster: null } && view.MemberOf(peer.Id) is not null)
+            {
+                _nextOfferMs = nowMs + OfferIntervalMs;
                 Offer(peer);
+            }
         }
     }
 

@@ -9,7 +9,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Opens a group from its stored data or, if the cluster has just created it, from its first entry.</summary>
 internal static class GroupOpening
 {
-    private const ulong FirstTerm = 1;
+    /// <summary>The term of a group before its first election.</summary>
+    public const ulong FirstTerm = 1;
 
     /// <summary>Opens a group on a shard.</summary>
     /// <exception cref="StorageFailedException">The stored data is inconsistent; the message says what to do.</exception>

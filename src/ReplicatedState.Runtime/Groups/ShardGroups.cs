@@ -121,7 +121,11 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
                 break;
             case ShardMailKind.Unreachable:
                 foreach (GroupReplica group in _groups)
+                {
                     group.Parts.Core.ReportUnreachable(new RaftId(mail.Number));
+                    group.Parts.Succession.OnUnreachable();
+                }
+
                 break;
             case ShardMailKind.HandOver:
                 HandOver(nowMs);
@@ -213,7 +217,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         int at = _groups.FindIndex(group => group.Id > opened.Id);
         _groups.Insert(at < 0 ? _groups.Count : at, opened);
         directory.Add(opened);
-        LeaderPairing.OnOpened(directory, opened);
+        LeaderPairing.OnOpened(directory, opened, services.Node.Identity.RaftId);
         services.Node.Log.GroupStarted(opened.Id, description.Name, shard.Name, opened.Status.Applied);
 
         // A retirement that another shard applied meanwhile found no group to end.

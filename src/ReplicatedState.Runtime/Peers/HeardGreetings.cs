@@ -114,6 +114,7 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         lock (_gate)
             return [.. _heard.Values
                 .Where(heard => heard.Cluster is not null || view.MemberOf(heard.Node) is not null)
+                .Where(heard => !view.State.Removed.Contains(heard.Node))
                 .Take(OthersMax)
                 .Select(heard => new NodePlace(heard.Node, heard.Name, _movedTo.GetValueOrDefault(heard.Node, heard.PeerAddress)))];
     }

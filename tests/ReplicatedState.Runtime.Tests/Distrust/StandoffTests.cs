@@ -83,7 +83,9 @@ public sealed class StandoffTests : IDisposable
         cluster.RunUntil(() => cluster.Nodes.All(NamesNoMajority));
         Array.ForEach(wrong, static node => node.Actors.Hold(static name => name.StartsWith("snapshots", StringComparison.Ordinal)));
         Keep(leader);
-        cluster.RunUntil(() => right.Group() is { Quarantine: null });
+
+        // The two held nodes may take both of the leader's transfers, until it gives them up.
+        cluster.RunUntil(() => right.Group() is { Quarantine: null }, withinMs: Runtime.Snapshots.SnapshotSender.GiveUpAfterMs + 10_000);
         cluster.RunFor(200);
 
         DivergingTally.Divergence = 1;

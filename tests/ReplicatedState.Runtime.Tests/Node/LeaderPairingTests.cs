@@ -15,6 +15,9 @@ public sealed class LeaderPairingTests
     private static readonly RaftOptions Raft =
         new() { HeartbeatIntervalMs = 100, ElectionTimeoutMinMs = 1000, ElectionTimeoutMaxMs = 2000 };
 
+    private static readonly MachineRegistration[] Machines = [.. Enumerable.Range(0, 12).Select(number =>
+        new MachineRegistration(number == 0 ? TestCluster.Machine : $"other{number}", StateMachineDefinition.Of<Tally>()))];
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -46,13 +49,37 @@ public sealed class LeaderPairingTests
     [Fact]
     public void Further_machines_get_other_leaders_too()
     {
-        MachineRegistration[] machines = [.. Enumerable.Range(0, 12).Select(number =>
-            new MachineRegistration(number == 0 ? TestCluster.Machine : $"other{number}", StateMachineDefinition.Of<Tally>()))];
-        TestCluster cluster = TestCluster.Formed(3, raft: Raft, machines: machines);
+        TestCluster cluster = TestCluster.Formed(3, raft: Raft, machines: Machines);
 
         cluster.RunFor(SettleMs);
 
-        Assert.All(cluster.Nodes, node => Assert.Contains(machines, machine => node.Leads(machine.Name)));
+        Assert.All(cluster.Nodes, node => Assert.Contains(Machines, machine => node.Leads(machine.Name)));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(5)]
+    public void A_new_cluster_has_its_leaders_before_an_election_timeout_has_passed(int size)
+    {
+        for (ulong seed = 1; seed <= 10; seed++)
+        {
+            var cluster = new TestCluster(size, seed, Raft, Machines);
+
+            cluster.Nodes.ForEach(static node => node.Start());
+
+            cluster.RunUntil(() => Machines.All(machine => cluster.Nodes.Any(node => node.Leads(machine.Name))), Raft.ElectionTimeoutMinMs);
+        }
+    }
+
+    [Fact]
+    public void After_a_restart_of_all_nodes_the_machine_does_not_wait_for_a_second_election_timeout()
+    {
+        TestCluster cluster = Started(seed: 1, shards: 1);
+        Restart(cluster);
+
+        cluster.RunUntil(() => cluster.Nodes.Any(static node => node.Leads(SystemMachine.MachineName)));
+
+        cluster.RunUntil(() => cluster.IsSettled, withinMs: 3 * Raft.HeartbeatIntervalMs);
     }
 
     private static void Restart(TestCluster cluster)

@@ -97,6 +97,21 @@ public sealed class StoppingTests
     }
 
     [Fact]
+    public void Writes_go_on_when_the_target_of_a_transfer_dies()
+    {
+        TestCluster cluster = Running(3, instances: 1, delayMs: 10);
+        TestNode target = cluster.Nodes.First(static node => !node.Leads());
+        cluster.Leader.Carry(GroupOperationKind.TransferLeadership, target.Name);
+        cluster.RunFor(1);
+        TestCall write = cluster.Leader.Command(Tally.Add("a", 1));
+
+        target.Kill();
+
+        cluster.RunUntil(() => write.IsComplete, SoonMs);
+        Assert.Equal(ReplyStatus.Ok, write.Status);
+    }
+
+    [Fact]
     public void An_ordered_transfer_waits_for_a_node_that_has_reported_its_stop_and_restarts()
     {
         TestCluster cluster = Running(3, instances: 1, shards: 2);

@@ -54,7 +54,7 @@ public sealed class SnapshotTimingTests
                     indexes.Add(node.Group()!.SnapshotIndex);
             }
 
-            return captures[leader].Count == 5;
+            return captures.Values.All(static indexes => indexes.Count >= 5); // a follower's may be confirmed after the leader's
         });
         Assert.True(leader.Leads());
         foreach ((ulong before, ulong own) in captures[leader].Zip(captures[leader].Skip(1)))

@@ -59,6 +59,14 @@ internal sealed class Succession(
         _begun = null;
     }
 
+    /// <summary>A connection has broken. Calls wait during a transfer, so one to a node that has gone ends at once.</summary>
+    public void OnUnreachable()
+    {
+        // A leader that was removed would choose the same target again, and one in quarantine couldn't serve the calls.
+        if (!IsConnected(core.Status.TransferTarget) && core.MayLead && core.Status.Configuration.IsVoter(node.Identity.RaftId))
+            core.CancelTransfer();
+    }
+
     /// <summary>The core tells a successor to campaign. Without a line in the log, that would look like a lost election.</summary>
     public void OnTransfer(ClusterGroup group, RaftId successor)
     {
