@@ -4,6 +4,7 @@ using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
+using ReplicatedState.AspNetCore.Service;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Rehearsal;
@@ -26,6 +27,7 @@ internal sealed partial class NodeService(
     InProcessClient client,
     ConfigurationReload reload,
     DiscoveryService discovery,
+    LeaderWork leaderWork,
     IHostApplicationLifetime lifetime,
     ILogger<NodeService> logger) : IHostedLifecycleService
 {
@@ -129,6 +131,7 @@ internal sealed partial class NodeService(
     {
         await Task.Delay(DrainDelay, TimeProvider.System, lifetime.ApplicationStopped)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await leaderWork.EndAsync().ConfigureAwait(false); // or the successor would begin the same work beside it
         try
         {
             if (Volatile.Read(ref _stopping) is null)

@@ -185,7 +185,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<OwnFigures>().AddSingleton<MemberFigures>().AddSingleton<DashboardRequests>();
         services.AddSingleton<ClusterFeed>();
         services.AddHostedService(static provider => provider.GetRequiredService<ClusterFeed>());
-        services.AddSingleton<ConsensusParts>();
+        services.AddSingleton<LeaderWork>().AddSingleton<ConsensusParts>();
         services.AddSingleton<IConsensusService>(static provider =>
             new ConsensusService(provider.GetRequiredService<ConsensusParts>(), group: null));
         services.AddSingleton<CallMachines>();

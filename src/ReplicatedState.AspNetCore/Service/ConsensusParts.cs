@@ -19,4 +19,5 @@ internal sealed record ConsensusParts(
     StatsReporter Stats,
     HealthMonitor Health,
     HealthReporter HealthReporter,
-    ClusterFeed Feed);
+    ClusterFeed Feed,
+    LeaderWork LeaderWork);

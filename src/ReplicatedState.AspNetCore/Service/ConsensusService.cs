@@ -16,6 +16,8 @@ internal sealed class ConsensusService(ConsensusParts parts, string? group) : IC
 {
     private static readonly JsonDocumentOptions Deep = new() { MaxDepth = 1_000 };
 
+    public LeaderWork LeaderWork => parts.LeaderWork;
+
     /// <summary>Whether the application has begun to stop, which ends watches before it ends hosted services.</summary>
     public bool IsStopping => parts.Client.Options.WatchesEnd.IsCancellationRequested;
 

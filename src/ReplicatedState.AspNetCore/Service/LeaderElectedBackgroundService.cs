@@ -47,7 +47,10 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
     protected abstract Task ExecuteAsync(long fencingNumber, CancellationToken leadership);
 
     /// <inheritdoc/>
-    protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) =>
+        _consensus is ConsensusService node ? node.LeaderWork.RunAsync(FollowAsync, stoppingToken) : FollowAsync(stoppingToken);
+
+    private async Task FollowAsync(CancellationToken stoppingToken)
     {
         Leadership? current = null;
         try
