@@ -14,7 +14,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     private const long FullLogIntervalMs = 60_000;
 
     /// <summary>How long a stopping node waits for a client to read its last replies.</summary>
-    private static readonly TimeSpan LastRepliesTimeout = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan LastRepliesTimeout = TimeSpan.FromSeconds(1);
+
     private long _nextFullLogMs = long.MinValue;
 
     /// <summary>Passes a stream's calls to the node, and sends the replies, until the stream ends.</summary>

@@ -78,12 +78,21 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
             await stream.EndAsync(end).ConfigureAwait(false);
 
             // A client closes first. Closing here with an unread ping would reset the connection, and drop the replies on their way.
-            if (end.StatusCode == StatusCode.OK && stream.Headers.GetValue(TcpProtocol.PathHeader) == ClientProtocol.Call.Path)
+            bool isClient = stream.Headers.GetValue(TcpProtocol.PathHeader) == ClientProtocol.Call.Path;
+            if (isClient && end.StatusCode == StatusCode.OK)
                 ending.CancelAfter(transport.Settings.Timeout);
             else
                 await ending.CancelAsync().ConfigureAwait(false);
             await stream.Lingering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isClient && transport.Stopping.IsCancellationRequested)
+                await DiscardUntilClosedAsync(connection.Transport.Input).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private async Task DiscardUntilClosedAsync(PipeReader input)
+    {
+        using var timeout = new CancellationTokenSource(ClientAcceptor.LastRepliesTimeout, transport.Settings.Connections.Time);
+        await input.CopyToAsync(Stream.Null, timeout.Token).ConfigureAwait(false);
     }
 
     private async Task<Status> RouteAsync(TcpAcceptedStream stream, CancellationToken cancellation)

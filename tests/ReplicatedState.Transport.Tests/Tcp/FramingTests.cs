@@ -219,6 +219,24 @@ public sealed class FramingTests
     }
 
     [Fact]
+    public async Task A_ping_to_a_stopping_node_does_not_cost_a_slow_client_its_last_reply()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await NodeHost.StartAsync(node, time: new FakeTimeProvider(), isTcp: true);
+        using var client = new TcpClient { ReceiveBufferSize = 2048 };
+        await client.ConnectAsync("127.0.0.1", host.Port);
+        await client.GetStream().WriteAsync(LastCall());
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node has the call");
+        ScriptedNode.Answer(node.Kept.Single(), body: new byte[12_000]);
+
+        host.Transport.Dispose();
+        await Task.Delay(200); // the node's socket takes the reply, and the node ends the stream
+        await client.GetStream().WriteAsync(Encode(TcpFrameKind.Ping, []));
+
+        await client.GetStream().ReadExactlyAsync(new byte[12_000]).AsTask().WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
     public void A_read_that_a_failed_write_has_ended_reports_a_closed_connection() =>
         Assert.Equal("the connection was closed", ConnectionFailure.Reason(new ObjectDisposedException(nameof(NetworkStream))));
 
