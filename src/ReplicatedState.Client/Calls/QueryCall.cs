@@ -37,6 +37,8 @@ internal sealed class QueryCall : PooledCall<QueryCall>
 
     protected override RetryWait LeaderWait => Route.ReaderWait;
 
+    protected override bool MayPoll => base.MayPoll && _consistency.Level is ConsistencyLevel.Linearizable or ConsistencyLevel.Lease;
+
     protected override CancelledCalls Cancelled => Route.CancelledQueries(_consistency.Level);
 
     /// <summary>Starts a call with an encoded query. The caller keeps ownership of the buffer.</summary>

@@ -118,7 +118,8 @@ internal abstract partial class RetriedCall
     /// <summary>During an election, a call meets the same refusing node again and again, although the others will answer.</summary>
     private void ForgetRefusers()
     {
-        if (Lifetime - Remaining < Patience)
+        // The delays of a call that has polled are still short when its patience ends.
+        if (Lifetime - Remaining < 2 * Patience)
             _refusers = 0;
     }
 

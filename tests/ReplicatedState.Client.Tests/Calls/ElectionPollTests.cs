@@ -36,20 +36,39 @@ public sealed class ElectionPollTests
         Assert.Equal([0, 100, 300, 700, 1500, 3100], _attemptsMs);
     }
 
+    [Fact]
+    public async Task A_query_that_needs_no_leader_leaves_the_polling_to_others()
+    {
+        await RunAsync(client => client.QueryAsync("x", ReadConsistency.Local), electedAtMs: 1600);
+
+        Assert.Equal([0, 100, 300, 700, 1500, 3100], _attemptsMs);
+    }
+
+    [Fact]
+    public async Task A_polling_call_outlasts_a_long_election_beside_a_halted_node()
+    {
+        await RunAsync(client => client.CommandAsync("x"), electedAtMs: 10_000, halted: "c:1");
+
+        Assert.InRange(_attemptsMs[^1], 10_000, 15_000);
+    }
+
     /// <summary>Without the test's context, a timer continues its call at once.</summary>
-    private Task RunAsync(Func<TestClient, Task> begin, int electedAtMs, int? retries = null) => Task.Run(async () =>
+    private Task RunAsync(
+        Func<TestClient, Task> begin, int electedAtMs, int? retries = null, string? halted = null) => Task.Run(async () =>
     {
         int nowMs = 0;
         var cluster = new ScriptedCluster(sent =>
         {
             if (sent.Kind != ClientCallKind.CloseSession)
                 _attemptsMs.Add(nowMs);
+            if (halted is not null && sent.Address != "a:1")
+                return sent.Address == halted ? Reply.Of(ReplyStatus.MachineHalted) : Reply.NotSent();
             return nowMs < electedAtMs ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok();
         });
         await using var client =
             new TestClient(cluster, options => (options.Resilience.Jitter, options.Resilience.MaxRetries) = (static () => 1, retries));
         Task calls = begin(client);
-        while (nowMs++ < 10_000)
+        while (nowMs++ < 15_000)
             client.Time.Advance(TimeSpan.FromMilliseconds(1));
         await TestClient.UntilAsync(() => calls.IsCompletedSuccessfully);
     });
