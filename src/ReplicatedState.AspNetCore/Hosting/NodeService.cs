@@ -5,6 +5,7 @@ using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.AspNetCore.Service;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Rehearsal;
@@ -103,9 +104,10 @@ internal sealed partial class NodeService(
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The host's shutdown timeout (HostOptions.ShutdownTimeout) has expired before the node transferred its leadership.
-            // Acknowledged writes are on disk, and the other nodes elect a leader.
-            LogShutdownTimeout(configuration.NodeName);
+            // The host's shutdown timeout (HostOptions.ShutdownTimeout) has expired. A drained node may lead nothing by then.
+            // Acknowledged writes are on disk in any case.
+            if (node.LastStatus.Groups.Any(static group => group.Role == RaftRole.Leader || group.Leader.IsNone))
+                LogShutdownTimeout(configuration.NodeName);
             (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
         }
 

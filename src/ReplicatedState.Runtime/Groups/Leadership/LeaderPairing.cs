@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Lets the node that has won the system group, or the first machine's group, campaign first in the other one.</summary>
 /// <remarks>
-/// With two leaders, a cluster of one machine sends twice as many frames at rest. Further machines get other leaders too, which
+/// With two leaders, a cluster of one machine sends more frames at rest. Further machines get other leaders too, which
 /// spreads the load. Only one timeout is shortened for each victory: a node that always campaigned first and couldn't win would keep the
 /// others from campaigning. A working leader is never replaced.
 /// </remarks>
