@@ -16,6 +16,17 @@ public sealed partial class RaftCore
             peer.BecomeProbe();
     }
 
+    /// <summary>
+    /// Limits the bytes of a member's unacknowledged entries, and of each Append to it, further than <see cref="CoreConfig"/> does: for
+    /// groups that share a connection. One entry always fits.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The limit isn't positive.</exception>
+    public void LimitInflight(RaftId node, long bytes)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(bytes);
+        _progress.Find(node)?.Inflight.ShareBytes = bytes;
+    }
+
     /// <summary>Reports that entries are in memory for which <see cref="ILogReader.Prefetch"/> returned false.</summary>
     public void OnEntriesFetched() => SendRemainingEntries();
 
@@ -94,7 +105,7 @@ public sealed partial class RaftCore
                 return false;
             int wanted = (int)Math.Min((ulong)AppendEntriesMax, _log.Last.Index - previous);
             Memory<Entry> room = _out.RentEntries(wanted);
-            int read = _log.Read(peer.Next, room.Span, _config.AppendBytesMax);
+            int read = _log.Read(peer.Next, room.Span, Math.Min(_config.AppendBytesMax, peer.Inflight.ShareBytes));
             entries = room[..read];
             foreach (ref readonly Entry entry in entries.Span)
                 bytes += entry.SizeBytes;

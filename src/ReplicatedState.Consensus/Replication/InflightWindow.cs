@@ -11,8 +11,13 @@ internal sealed class InflightWindow(int messagesMax, int smallMessagesMax, long
 
     public long Bytes { get; private set; }
 
+    /// <summary>The limit from <see cref="RaftCore.LimitInflight"/>.</summary>
+    public long ShareBytes { get; set; } = long.MaxValue;
+
     public bool IsFull =>
-        (Count >= messagesMax && (Count >= smallMessagesMax || Bytes >= SmallBytesMax)) || (bytesMax > 0 && Bytes >= bytesMax);
+        (Count >= messagesMax && (Count >= smallMessagesMax || Bytes >= SmallBytesMax))
+        || (bytesMax > 0 && Bytes >= bytesMax)
+        || Bytes >= ShareBytes;
 
     public void Add(ulong lastIndex, long bytes)
     {

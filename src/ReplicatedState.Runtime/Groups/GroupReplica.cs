@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Wire;
 
@@ -96,6 +97,8 @@ internal sealed partial class GroupReplica
     public void Tick(long nowMs)
     {
         _core.AppendEntriesMax = _services.Node.Options.Raft.MaxAppendEntries;
+        foreach (Peer peer in _services.Peers.All)
+            _core.LimitInflight(peer.Id, peer.Window.Claim(Id, _core.ProgressOf(peer.Id), Parts.Log.LastIndex));
         _core.Tick();
         Parts.Proposals.Expire(nowMs);
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
@@ -241,6 +244,8 @@ internal sealed partial class GroupReplica
     public void Abandon(string why)
     {
         Parts.Quiescence.Wake(_core.Clock.MonotonicMs); // so that node heartbeats don't name the group any more
+        foreach (Peer peer in _services.Peers.All)
+            peer.Window.Release(Id);
         Parts.Incoming.EndWaits();
         Parts.Calls.Abandon(ReplyStatus.NodeStopped, why);
         Parts.Proposals.Refuse(ReplyStatus.NodeStopped, why);

@@ -34,6 +34,9 @@ internal sealed class Peer : IDisposable
     /// <summary>The address at which the node is dialled.</summary>
     public string Address { get; }
 
+    /// <summary>Limits the entries that all groups have under way to the node.</summary>
+    public SharedWindow Window { get; } = new();
+
     /// <summary>The node's id; none until the cluster's records or its greeting name it.</summary>
     public RaftId Id
     {

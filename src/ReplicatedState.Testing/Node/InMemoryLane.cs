@@ -15,6 +15,8 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
     private IFrameSink? _sink;
     private long _lastArrivalUs;
     private int _underWay;
+    private long _bytesUnderWay;
+    private bool _isFull;
     private int _connection;
     private bool _disposed;
 
@@ -22,7 +24,8 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
 
     public bool TrySend(ReadOnlySpan<byte> frame)
     {
-        if (_sink is null || _underWay >= BufferedFramesMax)
+        _isFull = _underWay > 0 && (_isFull || _bytesUnderWay + frame.Length > network.LaneBytesMax);
+        if (_sink is null || _isFull || _underWay >= BufferedFramesMax)
             return false;
         FrameFate fate = network.Judge?.Invoke(from.Address, address, lane, frame) ?? FrameFate.Arrives;
         // A frame that is lost in transit counts as sent, because the sender doesn't notice the loss.
@@ -57,7 +60,7 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         _sink = null;
         network.LanesOpen--;
         _connection++;
-        _underWay = 0;
+        (_underWay, _bytesUnderWay) = (0, 0);
         _to?.Release(this);
         _to = null;
         sink.OnClosed();
@@ -76,6 +79,7 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
     {
         int connection = _connection;
         _underWay++;
+        _bytesUnderWay += frame.Length;
         network.At(atUs, () => Deliver(frame, connection));
     }
 
@@ -115,6 +119,7 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         if (connection != _connection || _sink is not { } sink)
             return;
         _underWay--;
+        _bytesUnderWay -= frame.Length;
         network.Delivered++;
         try
         {
