@@ -210,11 +210,11 @@ internal sealed class Administrator(
 
     private void PassOn(OpenOrder open, RaftId leader, long nowMs)
     {
-        if (leader.IsNone || (leader == open.PassedTo && nowMs < open.RepeatAtMs))
+        if (leader.IsNone || (leader == open.PassedTo && nowMs < open.PassAgainAtMs))
             return;
         // A node that received the order before, possibly this same leader, may have carried it out while its answer was lost.
         bool isRepeated = open.IsBegun = MayGoOn(open);
-        open.RepeatAtMs = nowMs + RepeatAfterMs;
+        open.PassAgainAtMs = nowMs + RepeatAfterMs;
         open.PassedTo = leader;
         if (!isRepeated)
             open.FirstPassedTo = leader;

@@ -34,8 +34,11 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>The first leader that it was passed on to.</summary>
     public RaftId FirstPassedTo { get; set; }
 
-    /// <summary>When the proposal or the message is repeated.</summary>
+    /// <summary>When this node, as the leader, repeats its proposal.</summary>
     public long RepeatAtMs { get; set; }
+
+    /// <summary>When the order is passed to the same leader again. If this node becomes the leader, it doesn't wait for that.</summary>
+    public long PassAgainAtMs { get; set; }
 
     /// <summary>TransferLeadership: whether this node led and began the transfer.</summary>
     public bool IsHandedOver { get; set; }

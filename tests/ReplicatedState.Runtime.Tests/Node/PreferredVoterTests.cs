@@ -87,6 +87,22 @@ public sealed class PreferredVoterTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public void One_that_leads_the_system_group_is_removed_after_a_single_transfer(int asked)
+    {
+        TestCluster cluster = LedBy(out TestNode leaving);
+        cluster.RunUntil(() => leaving.Leads("system"));
+        cluster.RunFor(TimeoutMs);
+        ulong term = leaving.Group("system")!.Term;
+
+        TestNode.Order removal = cluster.Nodes[asked].Administer(AdministrationAction.RemoveMember, leaving.Name);
+        cluster.RunUntil(() => removal.Outcome is not null);
+
+        Assert.Equal((AdministrationStatus.Done, term + 1), (removal.Outcome!.Status, cluster.Nodes[asked].Group("system")!.Term));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void One_whose_removal_waits_for_another_voter_does_not_get_leadership_back(bool isSuccessorDrained)
