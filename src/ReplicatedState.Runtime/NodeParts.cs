@@ -74,7 +74,7 @@ internal sealed class NodeParts
         Cursors = new CursorTable(
             services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize, options.OpenResultBytesMax);
         var slabs = new SlabPool(SlabBytesKept);
-        Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax);
+        Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax, services.Heap?.LimitBytes ?? long.MaxValue);
         var queue = new SupervisorQueue();
         var sender = new PeerSender(Node, Peers);
         var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath))

@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Memory;
 /// </summary>
 /// <param name="slabs">The memory of entries and messages.</param>
 /// <param name="bytesMax">Returns the limit, which can change; 0 for none.</param>
-internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax)
+/// <param name="heapBytes">The most bytes that the garbage collector may use.</param>
+internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax, long heapBytes)
 {
     /// <summary>Caches and pools free what hasn't been needed for one or two such intervals.</summary>
     public const int TrimIntervalMs = 10_000;
@@ -17,7 +18,8 @@ internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax)
     public long Bytes => slabs.RentedBytes + Interlocked.Read(ref _captured);
 
     /// <summary>Whether so much is in use that nothing should be kept that can be read from the disk.</summary>
-    public bool IsTight => bytesMax() is > 0 and var max && Bytes >= max / 5 * 4;
+    /// <remarks>Without a limit, the caches of many groups could still fill the heap together.</remarks>
+    public bool IsTight => bytesMax() is > 0 and var max ? Bytes >= max / 5 * 4 : slabs.RentedBytes >= heapBytes / 4;
 
     /// <summary>Why no command is taken; null while there is memory.</summary>
     public string? Refusal => bytesMax() is > 0 and var max && Bytes is var bytes && bytes >= max
