@@ -99,13 +99,15 @@ internal sealed partial class EventLog
 
     private void Add(in LoggedEvent added)
     {
+        if (_count == CountMax)
+            DropOldest();
         if (_count == _ring.Length)
             Grow();
         _count++;
         this[_count - 1] = added;
         _bytes += added.SizeBytes;
         End = added.Offset.Next;
-        while (_count > CountMax || _bytes > BytesMax)
+        while (_bytes > BytesMax)
             DropOldest();
     }
 

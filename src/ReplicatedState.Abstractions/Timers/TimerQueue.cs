@@ -152,6 +152,7 @@ internal sealed partial class TimerQueue
     private void Remove(ScheduledCall call)
     {
         _byId.Remove(call.Id);
+        _byId.ShrinkIfSparse();
         _byDue.Remove(call);
         _bytes -= call.SizeBytes;
     }

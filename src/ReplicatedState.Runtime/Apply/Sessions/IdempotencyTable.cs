@@ -12,6 +12,7 @@ namespace ReplicatedState.Runtime.Apply.Sessions;
 internal sealed class IdempotencyTable(ReplyStore replies, long hashSeed)
 {
     private const int RingInitial = 16;
+    private const int RingKeptMax = 256;
     private const int None = -1;
 
     private Entry[] _ring = new Entry[RingInitial];
@@ -50,7 +51,7 @@ internal sealed class IdempotencyTable(ReplyStore replies, long hashSeed)
     public void Add(scoped in KeyedReply reply)
     {
         if (Count == _ring.Length)
-            Grow();
+            Resize(2 * Count);
         int at = (_head + Count) & (_ring.Length - 1);
         _ring[at] = new Entry(reply, HashOf(KeyOf(reply)), None);
         Link(at);
@@ -67,6 +68,8 @@ internal sealed class IdempotencyTable(ReplyStore replies, long hashSeed)
         oldest = default;
         _head = (_head + 1) & (_ring.Length - 1);
         Count--;
+        if (_ring.Length > RingKeptMax && Count < _ring.Length / 4)
+            Resize(_ring.Length / 2);
         return bytes;
     }
 
@@ -127,14 +130,14 @@ internal sealed class IdempotencyTable(ReplyStore replies, long hashSeed)
         link = _ring[at].Next;
     }
 
-    private void Grow()
+    private void Resize(int length)
     {
-        var grown = new Entry[_ring.Length * 2];
+        var resized = new Entry[length];
         for (int i = 0; i < Count; i++)
-            grown[i] = _ring[(_head + i) & (_ring.Length - 1)];
-        _ring = grown;
+            resized[i] = _ring[(_head + i) & (_ring.Length - 1)];
+        _ring = resized;
         _head = 0;
-        _chains = EmptyChains(grown.Length);
+        _chains = EmptyChains(length);
         for (int i = 0; i < Count; i++)
             Link(i);
     }

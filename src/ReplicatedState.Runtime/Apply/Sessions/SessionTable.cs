@@ -55,6 +55,7 @@ internal sealed class SessionTable(ReplyStore replies)
     public long Remove(Session session)
     {
         _byId.Remove(session.Id);
+        _byId.ShrinkIfSparse();
         Unlink(session);
         return session.Clear();
     }

@@ -15,11 +15,13 @@ internal static class GroupArrays
         [typeof(Shard), typeof(ShardOutbox), typeof(GroupServices), typeof(GroupDirectory), typeof(ApplyWorkers), typeof(PayloadSlab)];
 
     /// <summary>The path and the size of each, largest first.</summary>
-    public static List<(string Path, long Bytes)> Of(TestNode node)
+    public static List<(string Path, long Bytes)> Of(TestNode node) => In(node.Running!.RunningParts.Groups.Find(TestCluster.Machine)!);
+
+    /// <summary>The same for one part of a replica.</summary>
+    public static List<(string Path, long Bytes)> In(object root)
     {
-        GroupReplica replica = node.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
         var seen = new HashSet<object>(ReferenceEqualityComparer.Instance);
-        var open = new Queue<(object? Value, string Path)>([(replica, "replica")]);
+        var open = new Queue<(object? Value, string Path)>([(root, root.GetType().Name)]);
         List<(string Path, long Bytes)> arrays = [];
         while (open.TryDequeue(out (object? Value, string Path) next))
         {
@@ -31,7 +33,7 @@ internal static class GroupArrays
                 foreach (object? item in array as object?[] ?? [])
                     open.Enqueue((item, $"{next.Path}[]"));
             }
-            else if (Followed.Contains(type.Namespace) || next.Value is GroupMachine or ArrayBufferWriter<byte>)
+            else if (next.Value == root || Followed.Contains(type.Namespace) || next.Value is GroupMachine or ArrayBufferWriter<byte>)
             {
                 foreach (FieldInfo field in type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic))
                     open.Enqueue((field.GetValue(next.Value), $"{next.Path}.{field.Name}"));
