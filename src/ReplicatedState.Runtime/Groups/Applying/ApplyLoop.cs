@@ -284,8 +284,7 @@ internal sealed class ApplyLoop : IApplyObserver
     /// </summary>
     private void LendBatch()
     {
-        while (_reads.TakeReady(_machine.Applied) is { } batch)
-            _batch.Reads.Add(batch);
+        _reads.TakeAllReady(_machine.Applied, _batch.Reads);
         // The shard checks the lease again before it sends these replies, and that has to wait until the machine is back.
         if (HasMore && !_batch.Reads.Exists(static reads => reads.IsByLease))
             _batch.Load(_log, _machine.Applied + 1, Through, wantsReplies: _waiters.Count > 0);

@@ -27,5 +27,7 @@ internal sealed partial class PendingReads
             (batch.IsHeld, batch.Sequence) = (false, ++_sequence);
             core.RequestRead(new ReadContext(node.Identity.RaftId, node.BootId, batch.Sequence));
         }
+
+        _asked.Sort(static (a, b) => a.Sequence.CompareTo(b.Sequence));
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
@@ -16,6 +17,8 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed partial class PendingReads(NodeContext node, GroupId group, Completions completions)
 {
     private const int SpareQueriesMax = 1024;
+
+    /// <summary>In the order of their sequence numbers. While a machine pauses, each turn adds one, so there can be thousands.</summary>
     private readonly List<ReadBatch> _asked = [];
     private readonly Stack<ReadBatch> _spare = new();
     private ReadBatch? _byQuorum;
@@ -143,13 +146,30 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             ReadBatch batch = _asked[i];
             if (!batch.IsReady(applied))
                 continue;
-            if (batch.IsOfSessions)
-                return TakeReadyOfSessions(batch, applied);
+            if (TakePartOf(batch, applied) is { } part)
+                return part;
             _asked.RemoveAt(i);
             return batch;
         }
 
         return null;
+    }
+
+    /// <summary>Takes all that <see cref="TakeReady"/> would, in one pass.</summary>
+    public void TakeAllReady(ulong applied, List<ReadBatch> into)
+    {
+        int kept = 0;
+        for (int i = 0; i < _asked.Count; i++)
+        {
+            ReadBatch batch = _asked[i];
+            ReadBatch? ready = batch.IsReady(applied) ? TakePartOf(batch, applied) ?? batch : null;
+            if (ready is not null)
+                into.Add(ready);
+            if (ready != batch)
+                _asked[kept++] = batch;
+        }
+
+        _asked.RemoveRange(kept, _asked.Count - kept);
     }
 
     /// <summary>Takes back an answered batch.</summary>
@@ -188,10 +208,12 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     }
 
     /// <summary>
-    /// Takes the queries that can be answered out of a batch. Those whose sessions have seen more than is applied continue to wait.
+    /// Takes the queries that can be answered out of a ready batch, if other sessions in it have seen more than is applied; otherwise null.
     /// </summary>
-    private ReadBatch TakeReadyOfSessions(ReadBatch batch, ulong applied)
+    private ReadBatch? TakePartOf(ReadBatch batch, ulong applied)
     {
+        if (!batch.HasSessionBeyond(applied))
+            return null;
         ReadBatch ready = _spare.TryPop(out ReadBatch? spare) ? spare : new ReadBatch();
         for (int i = batch.Queries.Count - 1; i >= 0; i--)
         {
@@ -202,25 +224,22 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             ready.Add(query);
         }
 
-        if (batch.Queries.Count == 0)
-            Drop(batch);
         return ready;
     }
 
     private void Drop(ReadBatch batch)
     {
-        _asked.Remove(batch);
+        _asked.RemoveAt(IndexOf(batch.Sequence));
         Recycle(batch);
     }
 
-    private ReadBatch? Find(in ReadContext context)
-    {
-        foreach (ReadBatch batch in _asked)
-        {
-            if (batch.Sequence == context.Sequence && context.BootId == node.BootId)
-                return batch;
-        }
+    private ReadBatch? Find(in ReadContext context) =>
+        context.BootId == node.BootId && IndexOf(context.Sequence) is >= 0 and var at ? _asked[at] : null;
 
-        return null;
+    private int IndexOf(ulong sequence) => CollectionsMarshal.AsSpan(_asked).BinarySearch(new SequenceKey(sequence));
+
+    private readonly struct SequenceKey(ulong sequence) : IComparable<ReadBatch>
+    {
+        public int CompareTo(ReadBatch? other) => sequence.CompareTo(other!.Sequence);
     }
 }

@@ -59,6 +59,18 @@ internal sealed class ReadBatch
         return false;
     }
 
+    /// <summary>Whether the session of any query has seen more than this index.</summary>
+    public bool HasSessionBeyond(ulong applied)
+    {
+        for (int i = 0; IsOfSessions && i < Queries.Count; i++)
+        {
+            if (Queries[i].Consistency.Token.Index > applied)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Clears the batch, so that it can be reused.</summary>
     public void Clear()
     {
