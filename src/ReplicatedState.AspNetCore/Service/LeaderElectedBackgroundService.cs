@@ -59,13 +59,13 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
             {
                 if (current is not null && !(state.IsLeader && state.Term == current.Term))
                 {
-                    await current.EndAsync().ConfigureAwait(false);
+                    await current.DisposeAsync().ConfigureAwait(false);
                     current = null;
                 }
 
                 // If the work took long to end, the next leadership may be over already.
                 if (current is null && state.IsLeader && await StillLeadsAsync(state.Term, stoppingToken).ConfigureAwait(false))
-                    current = new Leadership(this, state.Term, stoppingToken);
+                    current = new Leadership(this, state.Term);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -75,7 +75,7 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
         finally
         {
             if (current is not null)
-                await current.EndAsync().ConfigureAwait(false);
+                await current.DisposeAsync().ConfigureAwait(false);
         }
     }
 
@@ -123,24 +123,23 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
     private partial void LogFailed(Exception failure, string service, ulong term, double seconds);
 
     /// <summary>The work of one leadership.</summary>
-    private sealed class Leadership
+    private sealed class Leadership : IAsyncDisposable
     {
         private readonly LeaderElectedBackgroundService _service;
-        private readonly CancellationTokenSource _end;
+        private readonly CancellationTokenSource _end = new();
         private readonly Task _work;
 
-        public Leadership(LeaderElectedBackgroundService service, ulong term, CancellationToken stoppingToken)
+        public Leadership(LeaderElectedBackgroundService service, ulong term)
         {
             _service = service;
             Term = term;
-            _end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
             _work = service.RunAsync(term, _end.Token);
         }
 
         public ulong Term { get; }
 
         /// <summary>Cancels the work, and waits for its end.</summary>
-        public async Task EndAsync()
+        public async ValueTask DisposeAsync()
         {
             try
             {

@@ -18,7 +18,7 @@ internal sealed class LeaderWork
             using var end = CancellationTokenSource.CreateLinkedTokenSource(stoppingToken);
             Task running = service(end.Token);
             await Task.WhenAny(running, _ending.Task).ConfigureAwait(false);
-            await end.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await end.CancelAsync().ConfigureAwait(false);
             await running.ConfigureAwait(false);
         }
         finally

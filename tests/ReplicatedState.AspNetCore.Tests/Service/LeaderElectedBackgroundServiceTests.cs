@@ -72,6 +72,22 @@ public sealed class LeaderElectedBackgroundServiceTests
     }
 
     [Fact]
+    public async Task A_callback_of_the_token_that_throws_does_not_fail_the_stop()
+    {
+        var terms = new ConcurrentQueue<long>();
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        using var work = new BadCallback(node.Consensus, terms);
+        await work.StartAsync(CancellationToken.None);
+        await node.HoldsAsync("the work", () => Task.FromResult(!terms.IsEmpty));
+
+        await work.StopAsync(CancellationToken.None);
+
+        Assert.True(work.ExecuteTask!.IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task Work_ends_while_the_leaders_Raft_loop_stands_still()
     {
         var events = new ConcurrentQueue<string>();
