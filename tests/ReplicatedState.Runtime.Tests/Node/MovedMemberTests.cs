@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
@@ -27,6 +28,8 @@ public sealed class MovedMemberTests
     {
         TestCluster cluster = TestCluster.Formed(3);
         TestNode[] nodes = [.. cluster.Nodes.OrderByDescending(static node => node.Leads())];
+        nodes[2].Administer(AdministrationAction.TransferLeadership, nodes[2].Name, group: "system"); // it has to record the move
+        cluster.RunUntil(() => nodes[2].Leads("system"));
         cluster.Network.Cut("first:2", nodes[1].Address);
         cluster.Network.Cut(nodes[1].Address, "first:2");
         Move(cluster, nodes[0], "first:2");

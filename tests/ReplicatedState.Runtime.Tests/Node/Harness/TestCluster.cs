@@ -1,3 +1,4 @@
+using System.Globalization;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
@@ -17,7 +18,7 @@ internal sealed class TestCluster
 
     public TestCluster(int size, ulong seed = 1, RaftOptions? raft = null, IReadOnlyList<MachineRegistration>? machines = null)
     {
-        var random = new SeededRandom(seed);
+        var random = new SeededRandom(seed + SeedShift);
         Network = new InMemoryNetwork(Clock, random.Fork());
         Scheduler = new ManualScheduler(Clock, random.Fork());
         Held = new HeldActors(Scheduler);
@@ -27,6 +28,10 @@ internal sealed class TestCluster
         for (int i = 1; i <= size; i++)
             AddNode(i, size == 1 ? [] : peers);
     }
+
+    /// <summary>Gives all tests other orders of events, for a search by hand.</summary>
+    public static ulong SeedShift { get; } =
+        ulong.Parse(Environment.GetEnvironmentVariable("SEED_SHIFT") ?? "0", CultureInfo.InvariantCulture);
 
     public static RaftOptions Raft { get; } =
         new() { HeartbeatIntervalMs = (int)HeartbeatMs, ElectionTimeoutMinMs = 100, ElectionTimeoutMaxMs = 200 };

@@ -68,7 +68,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
                 Transport = Transport = new CountingTransport(cluster.Network.CreateTransport(Address)),
                 Scheduler = Measuring ?? (IScheduler)Actors,
                 Clock = new SkewedClock(cluster.Clock, this),
-                Entropy = new SeededRandom((Seed << 16) + ((ulong)Name[^1] << 8) + _starts++),
+                Entropy = new SeededRandom(((Seed + TestCluster.SeedShift) << 16) + ((ulong)Name[^1] << 8) + _starts++),
                 Loggers = Log,
                 IsThreadPoolWaiting = () => IsThreadPoolWaiting,
                 Heap = Heap,
