@@ -70,7 +70,7 @@ public sealed record NodeOptions
 
     /// <summary>
     /// The most client calls that this node handles at once; further calls are refused as overloaded. As many watches may wait besides.
-    /// Default: 16,384.
+    /// A group with less than 1/64 of this number under way may exceed it, all of them together by an eighth. Default: 16,384.
     /// </summary>
     public int PendingRequestsMax { get; init; } = 16_384;
 

@@ -19,17 +19,25 @@ internal sealed class AdmissionLimit(int callsMax, long bytesMax)
     public int Watches => Volatile.Read(ref _watches);
 
     /// <summary>Admits a call; false if the limit is reached.</summary>
-    public bool TryEnter(RequestKind kind)
+    /// <param name="kind">The call's kind.</param>
+    /// <param name="ofGroup">Counts the calls of its group, without watches.</param>
+    public bool TryEnter(RequestKind kind, ref int ofGroup)
     {
-        ref int count = ref CountOf(kind);
-        if (Interlocked.Increment(ref count) <= callsMax)
+        // A slow machine can hold all places, so groups with few calls share a reserve beyond them.
+        bool hasFew = kind != RequestKind.Watch && Interlocked.Increment(ref ofGroup) <= callsMax / 64;
+        if (Interlocked.Increment(ref CountOf(kind)) - callsMax <= (hasFew ? callsMax / 8 : 0))
             return true;
-        Interlocked.Decrement(ref count);
+        Leave(kind, ref ofGroup);
         return false;
     }
 
     /// <summary>A call has ended.</summary>
-    public void Leave(RequestKind kind) => Interlocked.Decrement(ref CountOf(kind));
+    public void Leave(RequestKind kind, ref int ofGroup)
+    {
+        Interlocked.Decrement(ref CountOf(kind));
+        if (kind != RequestKind.Watch)
+            Interlocked.Decrement(ref ofGroup);
+    }
 
     /// <summary>Counts a call's payload until it is released; false if there is no room. A single call may exceed the limit.</summary>
     public bool TryCharge(NodeRequest request)

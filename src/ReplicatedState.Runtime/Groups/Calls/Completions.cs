@@ -13,6 +13,7 @@ internal sealed class Completions(
     GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission, CallStatistics statistics, CallTelemetry telemetry)
 {
     private ulong _leader;
+    private int _calls;
 
     /// <summary>Counts the calls.</summary>
     public CallStatistics Statistics => statistics;
@@ -29,7 +30,7 @@ internal sealed class Completions(
     {
         request.ArrivedUs = node.Clock.MonotonicUs;
         telemetry.Begin(request);
-        if (admission.TryEnter(request.Kind))
+        if (admission.TryEnter(request.Kind, ref _calls))
             return true;
         Count(request, new NodeReply { Status = ReplyStatus.Overloaded });
         return false;
@@ -40,7 +41,7 @@ internal sealed class Completions(
         request.ReleasePayload();
         if (request is not QueryBarrier)
         {
-            admission.Leave(request.Kind);
+            admission.Leave(request.Kind, ref _calls);
             Count(request, reply);
         }
 
@@ -81,9 +82,9 @@ internal sealed class Completions(
     public void OutcomeUnknown(NodeRequest request, string message) => Refuse(request, ReplyStatus.OutcomeUnknown, message);
 
     /// <summary>Admits a query without a request. A refusal isn't counted, because the query is submitted then.</summary>
-    public bool TryAdmitOwn() => admission.TryEnter(RequestKind.Query);
+    public bool TryAdmitOwn() => admission.TryEnter(RequestKind.Query, ref _calls);
 
-    public void ReleaseOwn() => admission.Leave(RequestKind.Query);
+    public void ReleaseOwn() => admission.Leave(RequestKind.Query, ref _calls);
 
     /// <summary>Counts a query that has ended without a request.</summary>
     public void CountQuery(ReplyStatus status, long tookUs)
