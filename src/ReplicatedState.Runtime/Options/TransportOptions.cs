@@ -23,7 +23,10 @@ public sealed record TransportOptions
     /// </summary>
     public long SnapshotBytesPerSecond { get; init; } = 64L * 1024 * 1024;
 
-    /// <summary>The most snapshots that the node sends at once, each to another follower. Further followers wait. Default: 2.</summary>
+    /// <summary>
+    /// The most snapshots that the node sends at once, each to another follower. Further followers wait. Snapshots of up to eight chunks
+    /// are counted apart. Default: 2.
+    /// </summary>
     public int SnapshotTransfersMax { get; init; } = 2;
 
     /// <summary>

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Snapshots;
 
 /// <summary>The sending side of transfers. Owned by the snapshot worker.</summary>
 /// <remarks>
-/// A follower gets one snapshot at a time, however many groups it has. A node sends a few at once, and no faster than configured, because
+/// A follower gets one large and one small snapshot at a time. A node sends a few at once, and no faster than configured, because
 /// the service that runs beside the transfers comes first. Chunks travel on a lane of their own, so heartbeats never wait for them.
 /// </remarks>
 internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore files, PeerRegistry peers, PeerSender sender, TransferLog log)
@@ -47,7 +47,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         }
 
         _waiting.RemoveAll(waiting => waiting.Client.Id == client.Id && waiting.To == to);
-        _waiting.Add(new Request(client, to, position));
+        _waiting.Add(new Request(client, to, position, files.SizeOf(client.Id, position)));
     }
 
     /// <summary>Handles a follower's answer.</summary>
@@ -123,12 +123,24 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         if (_refusals.TryGetValue((request.Client.Id, request.To), out (string, long UntilMs) refused) && nowMs < refused.UntilMs)
             return false;
 
-        // The majority may need a voter, so it doesn't wait for slow learners.
-        int before = IsVoter(request.Client, request.To)
-            ? _transfers.Count(static other => IsVoter(other.Client, other.To))
-            : _transfers.Count;
-        return before < node.Options.Transport.SnapshotTransfersMax && !_transfers.Exists(transfer => transfer.To == request.To);
+        int before = 0;
+        foreach (OutgoingTransfer other in _transfers)
+        {
+            if (IsSmall(other.Snapshot.SizeBytes) != IsSmall(request.SizeBytes))
+                continue;
+            if (other.To == request.To)
+                return false;
+
+            // The majority may need a voter, so it doesn't wait for slow learners.
+            if (IsVoter(other.Client, other.To) || !IsVoter(request.Client, request.To))
+                before++;
+        }
+
+        return before < node.Options.Transport.SnapshotTransfersMax;
     }
+
+    /// <summary>Files that fit into one window take turns among themselves. A large one could hold up their groups for minutes.</summary>
+    private bool IsSmall(long fileBytes) => fileBytes <= (long)WindowChunks * _chunkBytes;
 
     private static bool IsVoter(ISnapshotClient client, RaftId member) => client.Status.Configuration.IsVoter(member);
 
@@ -204,5 +216,5 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         _transfers.Find(transfer => transfer.Client.Id == group && transfer.To == to);
 
     /// <summary>A transfer that waits for its turn.</summary>
-    private sealed record Request(ISnapshotClient Client, RaftId To, LogPosition Position);
+    private sealed record Request(ISnapshotClient Client, RaftId To, LogPosition Position, long SizeBytes);
 }

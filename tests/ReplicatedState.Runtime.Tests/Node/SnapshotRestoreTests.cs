@@ -52,15 +52,15 @@ public sealed class SnapshotRestoreTests
         int opened = 0;
         leader.OnOpeningFile = path =>
         {
-            // An offer opens the file twice: to check it, and to send it.
-            if (path.EndsWith(".snap", StringComparison.Ordinal) && opened++ % 2 == 0)
+            // An offer opens the file three times: for its size, to check it, and to send it.
+            if (path.EndsWith(".snap", StringComparison.Ordinal) && opened++ % 3 == 1)
                 cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (CheckMs * 1000));
         };
 
         long endMs = cluster.Clock.MonotonicMs + RunMs;
         cluster.RunUntil(() => cluster.Clock.MonotonicMs >= endMs);
 
-        Assert.InRange(opened / 2, 2, (RunMs / CheckMs / 10) + 2);
+        Assert.InRange(opened / 3, 2, (RunMs / CheckMs / 10) + 2);
         straggler.Actors.Release();
         cluster.AssertReplicasBecomeEqual();
     }
