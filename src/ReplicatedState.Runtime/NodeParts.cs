@@ -89,7 +89,7 @@ internal sealed class NodeParts
         if (noRoom is not null)
             _spaceWatch.OnRefused(noRoom);
         StoredGroups stored = ReadStored(store, files);
-        _fetcher = new LogFetcher(Node, store);
+        _fetcher = new LogFetcher(Node, store, () => Memory.FetchBytes(View.State.Groups.Count));
         Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
         _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups, new TransferLog(Node, View));
         var forGroups = new GroupServices

@@ -11,7 +11,7 @@ internal static class AdvancedRules
         if (advanced.MaxMemoryUsage is not 0 and < MemoryMin)
             report.Refuse(
                 $"advanced.max_memory_usage: {ByteSize.Format(advanced.MaxMemoryUsage)} is less than {ByteSize.Format(MemoryMin)}, "
-                + "which entries on their way need; 0 means no limit");
+                + "which entries on their way need; 0 means half of the heap");
         if (advanced.CompactionInterval < TimeSpan.Zero)
             report.Refuse("advanced.compaction_interval must not be negative");
         if (advanced.GcInterval < TimeSpan.Zero)

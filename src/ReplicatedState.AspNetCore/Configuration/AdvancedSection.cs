@@ -39,7 +39,8 @@ public sealed class AdvancedSection
 
     /// <summary>
     /// How many bytes of entries, messages and captured states the node keeps in memory before it refuses commands as overloaded. The
-    /// machines' own states don't count. 0: no limit. Default: half of the heap if that is limited to less than 1 GiB, otherwise 0.
+    /// machines' own states don't count. 0: half of the heap, and captured states don't count either.
+    /// Default: half of the heap if that is limited to less than 1 GiB, otherwise 0.
     /// </summary>
     public long MaxMemoryUsage { get; set; }
 

@@ -4,6 +4,7 @@ namespace ReplicatedState.Runtime.Memory;
 /// Limits the memory that the node uses for its own work (<c>advanced.max_memory_usage</c>): entries in the log's cache and on their way,
 /// messages of other nodes, and captured states that aren't on the disk yet. Any thread.
 /// </summary>
+/// <remarks>Without a limit, the size of the heap decides: the caches and backlogs of many groups could fill it together.</remarks>
 /// <param name="slabs">The memory of entries and messages.</param>
 /// <param name="bytesMax">Returns the limit, which can change; 0 for none.</param>
 /// <param name="heapBytes">The most bytes that the garbage collector may use.</param>
@@ -18,13 +19,19 @@ internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax, long hea
     public long Bytes => slabs.RentedBytes + Interlocked.Read(ref _captured);
 
     /// <summary>Whether so much is in use that nothing should be kept that can be read from the disk.</summary>
-    /// <remarks>Without a limit, the caches of many groups could still fill the heap together.</remarks>
     public bool IsTight => bytesMax() is > 0 and var max ? Bytes >= max / 5 * 4 : slabs.RentedBytes >= heapBytes / 4;
 
     /// <summary>Why no command is taken; null while there is memory.</summary>
-    public string? Refusal => bytesMax() is > 0 and var max && Bytes is var bytes && bytes >= max
-        ? $"This node uses {bytes} bytes for entries and messages, and may use {max} (advanced.max_memory_usage)."
-        : null;
+    public string? Refusal => bytesMax() switch
+    {
+        > 0 and var max when Bytes is var bytes && bytes >= max =>
+            $"This node uses {bytes} bytes for entries and messages, and may use {max} (advanced.max_memory_usage).",
+        0 when slabs.RentedBytes >= heapBytes / 2 => $"Entries and messages take half of this node's heap of {heapBytes >> 20} MiB.",
+        _ => null,
+    };
+
+    /// <summary>How much a group reads from its stored log at once. All groups may hold such a piece at the same time.</summary>
+    public long FetchBytes(int groups) => Math.Clamp(heapBytes / 16 / Math.Max(1, groups), 64 * 1024, 1024 * 1024);
 
     /// <summary>Counts a captured state, or, with a negative number, one that was released.</summary>
     public void AddCaptured(long bytes) => Interlocked.Add(ref _captured, bytes);

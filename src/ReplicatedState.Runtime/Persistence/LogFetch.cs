@@ -8,7 +8,6 @@ namespace ReplicatedState.Runtime.Persistence;
 internal sealed class LogFetch(GroupId group, ulong from, ulong through)
 {
     private const int EntriesMax = 1024;
-    private const long BytesMax = 1024 * 1024;
 
     public ulong From => from;
 
@@ -20,12 +19,12 @@ internal sealed class LogFetch(GroupId group, ulong from, ulong through)
     /// <summary>Whether the shard has read the last of the entries.</summary>
     public bool IsUsedUp { get; set; }
 
-    public void Run(ILogStore store)
+    public void Run(ILogStore store, long bytesMax)
     {
         try
         {
             var entries = new Entry[Math.Min(EntriesMax, through - from + 1)];
-            Entries = entries.AsMemory(0, store.Read(group, from, entries, BytesMax));
+            Entries = entries.AsMemory(0, store.Read(group, from, entries, bytesMax));
             Invariant.Holds(!Entries.IsEmpty, "the store holds the entries that were written");
         }
         catch (Exception error)

@@ -7,7 +7,7 @@ namespace ReplicatedState.Runtime.Persistence;
 /// <summary>
 /// The actor that reads entries which have left the log cache. A cold disk or a database then delays neither heartbeats nor syncs.
 /// </summary>
-internal sealed class LogFetcher(NodeContext node, ILogStore store) : IActor
+internal sealed class LogFetcher(NodeContext node, ILogStore store, Func<long> fetchBytes) : IActor
 {
     private readonly Mailbox<(LogFetch Fetch, IStorageClient Client)> _mailbox = new(int.MaxValue);
     private IWakeHandle? _wake;
@@ -33,7 +33,7 @@ internal sealed class LogFetcher(NodeContext node, ILogStore store) : IActor
         {
             if (node.IsStopped)
                 return false;
-            fetch.Run(store);
+            fetch.Run(store, fetchBytes());
             client.OnFetched(fetch);
         }
 

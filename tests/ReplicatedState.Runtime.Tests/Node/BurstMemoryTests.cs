@@ -2,7 +2,6 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
-using ReplicatedState.Runtime.Tests.Quiescence;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
@@ -88,24 +87,6 @@ public sealed class BurstMemoryTests
         cluster.RunFor(2 * MemoryBudget.TrimIntervalMs);
 
         Assert.All(cluster.Nodes, node => Assert.InRange(GroupArrays.Of(node)[0].Bytes, 0, 64 * 1024));
-    }
-
-    [Fact]
-    public void Without_a_memory_limit_the_caches_of_all_groups_take_about_a_quarter_of_the_heap()
-    {
-        TestCluster cluster = IdleCluster.Start(nodes: 1, machines: 10, configure: node => node.Heap.LimitBytes = 40 * Mebibyte);
-        cluster.RunFor(500);
-        TestNode node = cluster.Leader;
-        long peak = 0;
-
-        for (int i = 0; i < 500; i++)
-        {
-            TestCall call = node.Command(Tally.Add(new string('a', 60_000), 1), machine: cluster.Machines[i % 10].Name);
-            cluster.RunUntil(() => call is { IsComplete: true, Status: ReplyStatus.Ok });
-            peak = Math.Max(peak, node.Running!.Status.MemoryBytes);
-        }
-
-        Assert.InRange(peak, 9 * Mebibyte, 11 * Mebibyte);
     }
 
     [Fact]

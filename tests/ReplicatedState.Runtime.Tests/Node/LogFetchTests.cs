@@ -83,7 +83,7 @@ public sealed class LogFetchTests : IDisposable
         log.OnWritten(burst.Token, 1050);
         log.Trim(applied: 1050, isTight: false);
         log.Prefetch(1);
-        _fetches[0].Run(_store);
+        _fetches[0].Run(_store, 1 << 20);
         log.OnFetched(_fetches[0]);
         Assert.True(log.Prefetch(1));
 
@@ -103,7 +103,7 @@ public sealed class LogFetchTests : IDisposable
     {
         GroupLog log = Open(1, 1, 1);
         log.Prefetch(1);
-        _fetches[0].Run(_store);
+        _fetches[0].Run(_store, 1 << 20);
         log.OnFetched(_fetches[0]);
         Assert.Equal(3, log.Read(1, new Entry[3], long.MaxValue));
 
@@ -117,14 +117,14 @@ public sealed class LogFetchTests : IDisposable
     {
         GroupLog log = Open(1, 1, 1);
         Assert.False(log.Prefetch(2));
-        _fetches[0].Run(_store);
+        _fetches[0].Run(_store, 1 << 20);
         Persist overwrite = EntriesFrom(2, 2, 2);
         log.Take(overwrite);
         _store.Write(default, overwrite);
         log.OnWritten(overwrite.Token, 3);
         log.Trim(applied: 0, isTight: true);
         Assert.False(log.Prefetch(2));
-        _fetches[1].Run(_store);
+        _fetches[1].Run(_store, 1 << 20);
         _fetches.ForEach(log.OnFetched);
         _store.FailsOnRead = true;
         var entries = new Entry[2];
@@ -140,7 +140,7 @@ public sealed class LogFetchTests : IDisposable
         log.SetSnapshot(SnapshotMeta.None with { Index = 2, Term = 1 });
         log.Compact(new LogPosition(2, 1));
         _store.FailsOnRead = true;
-        _fetches.ForEach(fetch => fetch.Run(_store));
+        _fetches.ForEach(fetch => fetch.Run(_store, 1 << 20));
         log.OnFetched(_fetches[0]);
         Assert.Throws<LogReadException>(() => log.OnFetched(_fetches[1]));
     }

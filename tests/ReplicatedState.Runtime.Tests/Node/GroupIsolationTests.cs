@@ -1,0 +1,124 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Quiescence;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>One group doesn't use up what a node has for all of them, nor do all of them together exceed it.</summary>
+public sealed class GroupIsolationTests
+{
+    private const string First = TestCluster.Machine;
+    private const string Second = "other1";
+    private const int Mebibyte = 1024 * 1024;
+    private static readonly byte[] Large = Tally.Add(new string('a', 60_000), 1);
+
+    [Fact]
+    public void When_one_group_has_filled_the_limit_of_calls_the_others_share_a_reserve()
+    {
+        TestCluster cluster = Started(1, machines: 10, node => node.Options = node.Options with { PendingRequestsMax = 128 });
+        TestNode node = cluster.Leader;
+
+        for (int round = 0; round < 2; round++)
+        {
+            TestCall[][] calls = [.. cluster.Machines.Select(machine =>
+                Enumerable.Range(0, 200).Select(_ => node.Command(Tally.Add("a", 1), machine: machine.Name)).ToArray())];
+            cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
+
+            Assert.Equal([128, 2, 2, 2, 2, 2, 2, 2, 2, 0], calls.Select(ofOne => ofOne.Count(call => call.Status == ReplyStatus.Ok)));
+        }
+    }
+
+    [Fact]
+    public void Without_a_memory_limit_the_caches_of_all_groups_take_about_a_quarter_of_the_heap()
+    {
+        TestCluster cluster = Started(1, machines: 10, node => node.Heap.LimitBytes = 40 * Mebibyte);
+        TestNode node = cluster.Leader;
+        long peak = 0;
+
+        for (int i = 0; i < 500; i++)
+        {
+            TestCall call = node.Command(Large, machine: cluster.Machines[i % 10].Name);
+            cluster.RunUntil(() => call is { IsComplete: true, Status: ReplyStatus.Ok });
+            peak = Math.Max(peak, node.Running!.Status.MemoryBytes);
+        }
+
+        Assert.InRange(peak, 9 * Mebibyte, 11 * Mebibyte);
+    }
+
+    [Fact]
+    public void Without_a_memory_limit_the_backlogs_of_all_groups_take_about_half_of_the_heap()
+    {
+        TestCluster cluster = Started(1, machines: 10, node => node.Heap.LimitBytes = 20 * Mebibyte);
+        TestNode node = cluster.Leader;
+        node.Actors.Hold(static name => name == "storage");
+
+        for (int i = 0; i < 300; i++)
+        {
+            node.Command(Large, machine: cluster.Machines[i % 10].Name);
+            cluster.RunFor(1);
+        }
+
+        Assert.InRange(node.Running!.Status.MemoryBytes, 9 * Mebibyte, 11 * Mebibyte);
+        Assert.Equal(ReplyStatus.Overloaded, cluster.Calls[^1].Status);
+        node.Actors.Release();
+        cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
+        cluster.Execute(Large);
+    }
+
+    [Theory]
+    [InlineData(1, Mebibyte)]
+    [InlineData(8, Mebibyte / 4)]
+    [InlineData(64, Mebibyte / 16)]
+    public void Many_groups_fetch_their_logs_in_smaller_pieces(int machines, long bytes)
+    {
+        TestCluster cluster = Started(1, machines, node => node.Heap.LimitBytes = 32 * Mebibyte);
+        TestNode node = cluster.Leader;
+        ulong index = cluster.Execute(Large).Index;
+        node.Kill();
+
+        node.Start();
+        cluster.RunUntil(() => node.Group()?.Applied >= index);
+
+        Assert.Equal(bytes, node.Store.LastReadBytesMax);
+    }
+
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(20_000, 0)]
+    public void Only_a_small_snapshot_overtakes_a_large_one_to_the_same_follower(int stateBytes, long installed)
+    {
+        TestCluster cluster = Started(3, machines: 2, node => node.Options = node.Options with
+        {
+            Raft = node.Options.Raft with { MayCampaign = node.Name == "n1", TrailingLogs = 1 },
+            Transport = node.Options.Transport with { SnapshotChunkBytes = 1024, SnapshotBytesPerSecond = 20_000 },
+        });
+        TestNode follower = cluster.Nodes[2];
+        follower.Kill();
+        cluster.RunFor(1000);
+        Compact(cluster, First, 200_000); // its number is lower, so its transfer begins first
+        Compact(cluster, Second, stateBytes);
+
+        follower.Start();
+        cluster.RunFor(5000);
+
+        Assert.Equal((0, installed), (follower.Group(First)!.SnapshotsInstalled, follower.Group(Second)!.SnapshotsInstalled));
+        cluster.RunUntil(() => follower.Running!.Status.Groups.Sum(group => group.SnapshotsInstalled) == 2);
+    }
+
+    private static void Compact(TestCluster cluster, string machine, int stateBytes)
+    {
+        for (int i = 0; i < 5; i++)
+            cluster.Leader.Command(Tally.Add(new string('a', stateBytes), 1), machine: machine);
+        cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
+        cluster.Leader.Administer(AdministrationAction.TakeSnapshot, group: machine);
+        cluster.RunUntil(() => cluster.Leader.Group(machine)!.FirstIndex > 5);
+    }
+
+    private static TestCluster Started(int nodes, int machines, Action<TestNode> configure)
+    {
+        TestCluster cluster = IdleCluster.Start(nodes, machines, configure: configure);
+        cluster.RunUntil(() => cluster.Machines.All(machine => cluster.Leader.Leads(machine.Name)));
+        return cluster;
+    }
+}
