@@ -157,6 +157,9 @@ internal sealed class GroupLog : ILogReader
         _aging = (applied, nowMs + MemoryBudget.TrimIntervalMs);
     }
 
+    /// <summary>Marks entries for <see cref="Trim"/> before their time.</summary>
+    public void Expire(ulong through) => _oldThrough = through;
+
     /// <summary>Shrinks a ring that is mostly empty, and drops fetched entries: their follower may have left.</summary>
     public void TrimExcess()
     {

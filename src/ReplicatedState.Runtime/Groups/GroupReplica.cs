@@ -170,6 +170,8 @@ internal sealed partial class GroupReplica
     /// </summary>
     public void EndTurn()
     {
+        if (_services.Memory.AreCachesFull)
+            Parts.Log.Expire(Parts.Machine.Applied);
         Parts.Log.Trim(Parts.Machine.Applied, _services.Memory.IsTight);
         Parts.Telemetry.OnApplied(Parts.Machine.Applied);
     }

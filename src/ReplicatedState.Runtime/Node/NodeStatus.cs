@@ -73,7 +73,7 @@ public sealed record NodeStatus(
     /// <summary>The memory of their pages in bytes, including results that are still being built.</summary>
     public long OpenResultBytes { get; init; }
 
-    /// <summary>The bytes that count against <c>advanced.max_memory_usage</c>.</summary>
+    /// <summary>The bytes of entries, messages and captured states. See <c>advanced.max_memory_usage</c>.</summary>
     public long MemoryBytes { get; init; }
 
     /// <summary>The free bytes below which the node takes no writes; 0 if space isn't checked.</summary>

@@ -24,8 +24,8 @@ public sealed record AdvancedOptions
     /// <summary>
     /// <c>advanced.max_memory_usage</c>: how many bytes of entries, messages and captured states the node keeps in memory before it refuses
     /// commands as overloaded. From four fifths of it on, it caches no entries that are on the disk. Replication and apply go on. The
-    /// machines' own states don't count. 0, the default: captured states don't count either, the limit is half of the heap, and caching
-    /// ends at a quarter.
+    /// machines' own states don't count. 0, the default: captured states don't count either, the limit is half of the heap, and applied
+    /// entries leave the cache at a quarter.
     /// </summary>
     public long MemoryBytesMax { get; init; }
 

@@ -9,6 +9,9 @@ internal sealed class LogFetch(GroupId group, ulong from, ulong through)
 {
     private const int EntriesMax = 1024;
 
+    /// <summary>Keeps the array of a small fetch small beside its payloads.</summary>
+    private const int BytesPerSlot = 256;
+
     public ulong From => from;
 
     public ReadOnlyMemory<Entry> Entries { get; private set; }
@@ -23,7 +26,8 @@ internal sealed class LogFetch(GroupId group, ulong from, ulong through)
     {
         try
         {
-            var entries = new Entry[Math.Min(EntriesMax, through - from + 1)];
+            ulong slots = (ulong)Math.Min(EntriesMax, bytesMax / BytesPerSlot);
+            var entries = new Entry[Math.Min(slots, through - from + 1)];
             Entries = entries.AsMemory(0, store.Read(group, from, entries, bytesMax));
             Invariant.Holds(!Entries.IsEmpty, "the store holds the entries that were written");
         }

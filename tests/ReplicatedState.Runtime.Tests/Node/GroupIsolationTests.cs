@@ -47,6 +47,20 @@ public sealed class GroupIsolationTests
     }
 
     [Fact]
+    public void Full_caches_keep_the_entries_that_are_still_to_be_applied()
+    {
+        TestCluster cluster = Started(1, machines: 1, node => node.Heap.LimitBytes = 20 * Mebibyte);
+        TestNode node = cluster.Leader;
+        cluster.Execute(Large);
+        node.Store.FailsOnRead = true;
+
+        TestCall[] calls = [.. Enumerable.Range(0, 100).Select(_ => node.Command(Large))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete));
+
+        Assert.All(calls, call => Assert.Equal(ReplyStatus.Ok, call.Status));
+    }
+
+    [Fact]
     public void Without_a_memory_limit_the_backlogs_of_all_groups_take_about_half_of_the_heap()
     {
         TestCluster cluster = Started(1, machines: 10, node => node.Heap.LimitBytes = 20 * Mebibyte);
