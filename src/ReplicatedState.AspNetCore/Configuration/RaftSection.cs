@@ -25,7 +25,7 @@ public sealed class RaftSection
     /// <summary>Whether a leader steps down if it hears from no majority within the shortest election timeout. Default: true.</summary>
     public bool CheckQuorum { get; set; } = true;
 
-    /// <summary>A snapshot is taken after this time if an entry was applied since the last one. Zero: never. Default: 30 minutes.</summary>
+    /// <summary>A snapshot is taken this long after the first entry behind the last one. Zero: never. Default: 30 minutes.</summary>
     public TimeSpan SnapshotInterval { get; set; } = TimeSpan.FromMinutes(30);
 
     /// <summary>

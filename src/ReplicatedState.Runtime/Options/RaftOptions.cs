@@ -24,8 +24,8 @@ public sealed record RaftOptions
     public int ElectionTimeoutMaxMs { get; init; } = 10_000;
 
     /// <summary>
-    /// <c>raft.snapshot_interval</c> in milliseconds: a snapshot is taken when this time has passed since the last one and an entry was
-    /// applied. 0: never. Default: 30 minutes.
+    /// <c>raft.snapshot_interval</c> in milliseconds: a snapshot is taken this long after the first entry behind the last one.
+    /// 0: never. Default: 30 minutes.
     /// </summary>
     public long SnapshotIntervalMs { get; init; } = 30 * 60 * 1000;
 

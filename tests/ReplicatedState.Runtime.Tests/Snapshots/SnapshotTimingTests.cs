@@ -67,6 +67,24 @@ public sealed class SnapshotTimingTests
     }
 
     [Fact]
+    public void After_a_long_rest_the_first_entry_begins_the_interval_so_that_replicas_pause_at_different_times()
+    {
+        const int IntervalMs = 12_000;
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { SnapshotIntervalMs = IntervalMs });
+        cluster.RunFor(5 * IntervalMs);
+        TestCall call = cluster.Leader.Command(Tally.Add("a", 1));
+
+        cluster.RunFor(IntervalMs - 100);
+        Assert.Equal(0, Captured());
+        cluster.RunUntil(() => Captured() > 0);
+        cluster.RunFor(500);
+        Assert.Equal(1, Captured());
+        cluster.RunUntil(() => Captured() == 3, withinMs: IntervalMs);
+
+        int Captured() => cluster.Nodes.Count(node => node.Group()!.SnapshotIndex >= call.Index);
+    }
+
+    [Fact]
     public void A_leader_does_not_wait_for_followers_that_never_take_snapshots()
     {
         TestCluster cluster = new(3, raft: Raft);

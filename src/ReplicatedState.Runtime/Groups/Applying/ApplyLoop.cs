@@ -224,7 +224,7 @@ internal sealed class ApplyLoop : IApplyObserver
 
     private void OnApplied(in AppliedRun run)
     {
-        _backlog.Add(run.Count, run.Bytes);
+        _backlog.Add(run.Count, run.Bytes, _core.Clock.MonotonicMs);
         _core.OnApplied(_machine.Applied);
         if (run.HasCommand && _group.Id == GroupId.System)
             _view.Replace(((SystemMachine)_machine.Machine!.Machine).State);

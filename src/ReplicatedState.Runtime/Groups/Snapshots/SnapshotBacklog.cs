@@ -12,29 +12,31 @@ internal sealed class SnapshotBacklog(long nowMs)
     /// <summary>The size of the last snapshot; 0 before the first.</summary>
     public long SnapshotBytes { get; private set; }
 
-    /// <summary>When the last snapshot was taken or installed; at first, when the group was opened.</summary>
-    public long SnapshotAtMs { get; private set; } = nowMs;
+    /// <summary>When the first of these entries was applied. Without one, the time of the snapshot or of the group's opening.</summary>
+    /// <remarks>If idle time counted, the first entry after it would make all replicas overdue, and they would pause together.</remarks>
+    public long SinceMs { get; private set; } = nowMs;
 
     /// <summary>How many entries like those before the last snapshot are as large as that snapshot.</summary>
     public ulong SnapshotInEntries { get; private set; }
 
     /// <summary>Entries were applied.</summary>
-    public void Add(long entries, long bytes) => (_entries, Bytes) = (_entries + entries, Bytes + bytes);
+    public void Add(long entries, long bytes, long nowMs)
+    {
+        if (_entries == 0 && entries > 0)
+            SinceMs = nowMs;
+        (_entries, Bytes) = (_entries + entries, Bytes + bytes);
+    }
 
     /// <summary>A snapshot was taken or installed.</summary>
     public void Reset(long snapshotBytes, long nowMs)
     {
         SnapshotInEntries = (ulong)((double)snapshotBytes * _entries / Math.Max(1, Bytes));
-        _before = (_entries, Bytes, SnapshotAtMs);
+        _before = (_entries, Bytes, SinceMs);
         (_entries, Bytes) = (0, 0);
         SnapshotBytes = snapshotBytes;
-        SnapshotAtMs = nowMs;
+        SinceMs = nowMs;
     }
 
     /// <summary>The last snapshot wasn't written, so the log before it counts again. Its size stays known.</summary>
-    public void Restore()
-    {
-        Add(_before.Entries, _before.Bytes);
-        SnapshotAtMs = _before.AtMs;
-    }
+    public void Restore() => (_entries, Bytes, SinceMs) = (_entries + _before.Entries, Bytes + _before.Bytes, _before.AtMs);
 }

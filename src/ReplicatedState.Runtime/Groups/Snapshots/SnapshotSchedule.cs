@@ -43,7 +43,7 @@ internal sealed class SnapshotSchedule(
         machine.Applied > index ? machine.Applied - index : 1,
         backlog.Bytes,
         backlog.SnapshotBytes,
-        nowMs - backlog.SnapshotAtMs);
+        nowMs - backlog.SinceMs);
 
     private bool IsThisMembersTurn(double pressure, long nowMs)
     {
