@@ -261,7 +261,9 @@ public sealed partial class RaftCore
 
     private void NoteClock(Progress peer, in Message m)
     {
-        if (m.WallClockMs != 0)
+        // An acknowledgement is stamped before it waits for the disk. Without its round trip, that would pass for a slow clock.
+        bool isOfUnknownAge = m is { Kind: MessageKind.AppendResponse, SentAtMs: 0 };
+        if (m.WallClockMs != 0 && (!isOfUnknownAge || peer.ReportedClock == default))
             peer.ReportedClock = Clock with { WallMs = m.WallClockMs };
         if (m.SentAtMs > 0)
             peer.RoundTripMs = Math.Max(0, Clock.MonotonicMs - m.SentAtMs);
