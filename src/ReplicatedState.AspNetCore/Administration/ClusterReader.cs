@@ -33,7 +33,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <exception cref="AdministrationRefusedException">The node has no group with the name.</exception>
     public ClusterInfo Describe(string? group)
     {
-        NodeStatus status = node.Status;
+        NodeStatus status = StatusWith(group);
         GroupStatus? found = Find(status, group);
         NodeInfo[] nodes = NodesOf(status, found);
         return new ClusterInfo
@@ -57,7 +57,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <exception cref="AdministrationRefusedException">The node has no group with the name.</exception>
     public LeadershipInfo Leadership(string? group)
     {
-        NodeStatus status = node.StatusOf(group ?? MainGroup) ?? node.Status;
+        NodeStatus status = StatusWith(group);
         return LeadershipOf(status, Find(status, group));
     }
 
@@ -82,7 +82,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <exception cref="AdministrationRefusedException">The node has no group with the name.</exception>
     public QuorumReport Quorum(string? group)
     {
-        NodeStatus status = node.Status;
+        NodeStatus status = StatusWith(group);
         GroupStatus? found = Find(status, group);
         RaftId[] voters = found is null ? [] : [.. found.Configuration.Members().Where(found.Configuration.IsVoter)];
         int healthy = voters.Count(voter => IsHealthy(status, found!, voter));
@@ -175,4 +175,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
             metadata.TryAdd(label, value);
         return metadata;
     }
+
+    /// <summary>Only an unknown group needs the status of all, for the list in its refusal.</summary>
+    private NodeStatus StatusWith(string? group) => node.StatusOf(group ?? MainGroup) ?? node.Status;
 }

@@ -172,7 +172,7 @@ internal sealed class CallService(
         context.Response.Headers[CallHeaders.Session] = channel.SessionToken.ToString();
 
     private (string? Name, string? Address) LeaderOf(MachineRegistration? machine) =>
-        machine is not null && node.Status.Groups.FirstOrDefault(group => group.Name == machine.Name) is { } known
+        machine is not null && node.StatusOf(machine.Name) is { Groups: [var known] }
             ? (known.LeaderName, known.LeaderAddress)
             : default;
 }

@@ -45,6 +45,7 @@ internal sealed class MetricFamily(Instrument instrument)
     public void WriteTo(StringBuilder text, string prefix)
     {
         string name = $"{prefix}_{Name}";
+        string[] bounds = [.. _bounds.Select(static bound => bound.ToString(CultureInfo.InvariantCulture)), "+Inf"];
         text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {instrument.Description}\n# TYPE {name} {Type}\n");
         foreach (MetricSeries series in _series.Values.OrderBy(static series => series.Labels, StringComparer.Ordinal))
         {
@@ -56,11 +57,9 @@ internal sealed class MetricFamily(Instrument instrument)
             }
 
             long total = 0;
+            string start = $"{name}_bucket{{{series.Labels}{(series.Labels.Length > 0 ? "," : "")}le=\"";
             for (int bucket = 0; bucket < counts.Length; bucket++)
-            {
-                string bound = bucket < _bounds.Length ? _bounds[bucket].ToString(CultureInfo.InvariantCulture) : "+Inf";
-                WriteSample(text, $"{name}_bucket", $"{series.Labels},le=\"{bound}\"".TrimStart(','), total += counts[bucket]);
-            }
+                text.Append(start).Append(bounds[bucket]).Append("\"} ").Append(total += counts[bucket]).Append('\n');
 
             WriteSample(text, $"{name}_sum", series.Labels, sum);
             WriteSample(text, $"{name}_count", series.Labels, total);

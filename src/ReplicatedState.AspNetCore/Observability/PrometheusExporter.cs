@@ -32,19 +32,23 @@ internal sealed class PrometheusExporter : IDisposable
         _listener.Start();
     }
 
-    public Task AnswerAsync(HttpContext context)
+    public async Task AnswerAsync(HttpContext context)
     {
         bool isEnabled = _live.Current.Observability.Metrics.Enabled;
         context.Response.StatusCode = isEnabled ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
         context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        return context.Response.WriteAsync(
-            isEnabled ? Scrape() : "This node has no metrics: observability.metrics.enabled is false.\n", context.RequestAborted);
+        StringBuilder text = isEnabled ? Scrape() : new("This node has no metrics: observability.metrics.enabled is false.\n");
+
+        // In pieces, because hundreds of machines give tens of megabytes.
+        var writer = new StreamWriter(context.Response.Body, bufferSize: 16 * 1024, leaveOpen: true);
+        await using (writer.ConfigureAwait(false))
+            await writer.WriteAsync(text, context.RequestAborted).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
 
-    private string Scrape()
+    private StringBuilder Scrape()
     {
         MetricsSection options = _live.Current.Observability.Metrics;
         string prefix = options.Namespace.Replace('-', '_').Replace('.', '_').TrimEnd('_');
@@ -54,7 +58,7 @@ internal sealed class PrometheusExporter : IDisposable
             // A series that isn't observed again is gone, such as a follower's lag on a former leader.
             foreach (MetricFamily family in _families.Where(static family => family.Instrument.IsObservable))
                 family.Clear();
-            _listener.RecordObservableInstruments();
+            StatusMetrics.Record(_listener);
             foreach (MetricFamily family in _families.OrderBy(static family => family.Name, StringComparer.Ordinal))
             {
                 if (options.EnableDetailedMetrics || family.Instrument is not Histogram<double>)
@@ -62,6 +66,6 @@ internal sealed class PrometheusExporter : IDisposable
             }
         }
 
-        return text.ToString();
+        return text;
     }
 }

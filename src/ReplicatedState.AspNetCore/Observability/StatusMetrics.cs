@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Backups;
 using ReplicatedState.AspNetCore.Configuration;
@@ -17,10 +18,29 @@ internal sealed class StatusMetrics(
 {
     public const string MeterName = "ReplicatedState";
     public const string Prefix = "replicatedstate.";
+
+    /// <summary>The status for all instruments of the scrape that runs on this thread.</summary>
+    [ThreadStatic]
+    private static StrongBox<NodeStatus?>? _scraped;
+
     private readonly Meter _meter = meters.Create(MeterName);
 
     /// <summary>Returns the series of an instrument. Those without a value are left out.</summary>
     private delegate IEnumerable<Reading> Source(NodeStatus status);
+
+    /// <summary>Records a node's instruments from one status. Each further one would make all groups write theirs again.</summary>
+    public static void Record(MeterListener listener)
+    {
+        _scraped = new();
+        try
+        {
+            listener.RecordObservableInstruments();
+        }
+        finally
+        {
+            _scraped = null;
+        }
+    }
 
     /// <summary>Creates the instruments.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
@@ -156,7 +176,7 @@ internal sealed class StatusMetrics(
         _meter.CreateObservableCounter(Prefix + name, () => Observe(source), unit, description);
 
     private IEnumerable<Measurement<double>> Observe(Source source) =>
-        (live.Current.Observability.Metrics.Enabled ? source(node.Status) : [])
+        (live.Current.Observability.Metrics.Enabled ? source(_scraped is null ? node.Status : _scraped.Value ??= node.Status) : [])
             .Where(static reading => reading.Value is not null)
             .Select(static reading => new Measurement<double>(
                 reading.Value!.Value, reading.Tags.Select(static tag => new KeyValuePair<string, object?>(tag.Name, tag.Value))));

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Primitives;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Security;
@@ -69,14 +70,14 @@ internal sealed class CallerAuthentication(
     /// </summary>
     private async ValueTask<bool> IsMemberAsync(string name, CancellationToken cancellationToken)
     {
-        while (node.Status is { Members.Count: 0, State: NodeState.Waiting or NodeState.Running })
+        while (node.LastStatusOf(GroupId.System) is { Members.Count: 0, State: NodeState.Waiting or NodeState.Running })
         {
             if (configuration.Options.Peers.Any(peer => peer.Id == name))
                 return true;
             await Task.Delay(configuration.Options.Raft.HeartbeatInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         }
 
-        return node.Status.Members.Any(member => member.Name == name);
+        return node.LastStatusOf(GroupId.System).Members.Any(member => member.Name == name);
     }
 
     /// <summary>The API key or token of a request; null if it has none.</summary>
