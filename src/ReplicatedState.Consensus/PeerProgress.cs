@@ -33,6 +33,6 @@ public readonly record struct PeerProgress(
     /// <summary>When the last report of <see cref="WallClockMs"/> arrived, by the leader's monotonic clock.</summary>
     public long ClockReportedAtMs { get; init; }
 
-    /// <summary>How long the member's last answer took that names when it was asked. Its clock's report can be as late.</summary>
+    /// <summary>How long the last answer took that reported the member's clock. That report can be as late.</summary>
     public long RoundTripMs { get; init; }
 }

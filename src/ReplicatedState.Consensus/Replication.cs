@@ -261,9 +261,10 @@ public sealed partial class RaftCore
 
     private void NoteClock(Progress peer, in Message m)
     {
-        // An acknowledgement is stamped before it waits for the disk. Without its round trip, that would pass for a slow clock.
-        bool isOfUnknownAge = m is { Kind: MessageKind.AppendResponse, SentAtMs: 0 };
-        if (m.WallClockMs != 0 && (!isOfUnknownAge || peer.ReportedClock == default))
+        // An acknowledgement is stamped before it waits for the disk, and that wait would pass for a slow clock.
+        if (m.Kind == MessageKind.AppendResponse && peer.ReportedClock != default)
+            return;
+        if (m.WallClockMs != 0)
             peer.ReportedClock = Clock with { WallMs = m.WallClockMs };
         if (m.SentAtMs > 0)
             peer.RoundTripMs = Math.Max(0, Clock.MonotonicMs - m.SentAtMs);

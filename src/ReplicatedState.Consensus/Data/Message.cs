@@ -62,6 +62,7 @@ public struct Message
     public SnapshotMeta? Snapshot;
 
     /// <summary>Responses to the leader: the voter's wall clock in Unix milliseconds when it answered. 0 where unknown.</summary>
+    /// <remarks>The leader uses that of an AppendResponse only while it has no other.</remarks>
     public long WallClockMs;
 
     /// <summary>
