@@ -30,6 +30,15 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     /// <summary>Why calls should go to other nodes at this moment; null if this node can take them.</summary>
     public string? ReadinessFailure() => ReadinessFailure(node.Status);
 
+    /// <inheritdoc cref="ReadinessFailure()"/>
+    public string? ReadinessFailure(NodeStatus status)
+    {
+        string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure(status);
+        if (failure is null)
+            _wasReady = true;
+        return failure;
+    }
+
     /// <summary>Both answers from one status, which is costly with many groups.</summary>
     public (bool IsLive, bool IsReady) Probe()
     {
@@ -38,7 +47,10 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     }
 
     /// <summary>Why the node isn't ready, or hasn't been so for long enough; null if it is healthy.</summary>
-    public string? Failure() => ReadinessFailure() ?? Recovery();
+    public string? Failure() => Failure(node.Status);
+
+    /// <inheritdoc cref="Failure()"/>
+    public string? Failure(NodeStatus status) => ReadinessFailure(status) ?? Recovery();
 
     /// <summary>Why the background checks call the node unhealthy; null if they don't.</summary>
     private string? Recovery() => Options.Enabled && _history is { Unhealthy: { } reason } history
@@ -95,14 +107,6 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
 
     private string? LivenessFailure(NodeStatus status) => NodeHealth.LivenessFailure(status)
         ?? (Options.Enabled && _history.Stalls >= Options.UnhealthyThreshold ? LoopStall(status) : null);
-
-    private string? ReadinessFailure(NodeStatus status)
-    {
-        string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure(status);
-        if (failure is null)
-            _wasReady = true;
-        return failure;
-    }
 
     [LoggerMessage(130, LogLevel.Warning, "The node is unhealthy: {Reason}")]
     private partial void LogUnhealthy(string reason);

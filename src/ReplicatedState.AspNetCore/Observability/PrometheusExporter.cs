@@ -39,7 +39,7 @@ internal sealed class PrometheusExporter : IDisposable
         context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
         StringBuilder text = isEnabled ? Scrape() : new("This node has no metrics: observability.metrics.enabled is false.\n");
 
-        // In pieces, because hundreds of machines give tens of megabytes.
+        // In pieces, because hundreds of machines give megabytes.
         var writer = new StreamWriter(context.Response.Body, bufferSize: 16 * 1024, leaveOpen: true);
         await using (writer.ConfigureAwait(false))
             await writer.WriteAsync(text, context.RequestAborted).ConfigureAwait(false);

@@ -61,9 +61,9 @@ internal sealed class StatusMetrics(
         Gauge("build.info", null, "Always 1; the labels name the node and the library's version",
             n => [new(1, ("node", n.Identity?.Name), ("version", StatsReporter.Release))]);
         Gauge("uptime", "s", "Time since the node started", OfNode(n => n.UptimeMs / 1000.0));
-        Gauge("ready", null, "1 if the node can take calls", OfNode(_ => Flag(health.ReadinessFailure() is null)));
+        Gauge("ready", null, "1 if the node can take calls", OfNode(n => Flag(health.ReadinessFailure(n) is null)));
         Gauge("healthy", null, "1 if the node is ready, and has passed enough checks since it was unhealthy",
-            OfNode(_ => Flag(health.Failure() is null)));
+            OfNode(n => Flag(health.Failure(n) is null)));
         Gauge("cluster.size", "{node}", "Members of the cluster, learners included", OfNode(n => n.Members.Count));
         Gauge("cluster.healthy_nodes", "{node}", "Members to which this node is connected, itself included",
             OfNode(n => n.Members.Count(member => member.IsConnected)));
