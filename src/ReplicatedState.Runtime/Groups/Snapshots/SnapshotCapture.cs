@@ -196,7 +196,7 @@ internal sealed class SnapshotCapture(
         {
             Record();
         }
-        else if (nowMs >= _providedByMs || schedule.IsOverdue(index, (node.Clock.MonotonicUs - sinceUs) / 1000, nowMs))
+        else if (nowMs >= _providedByMs || schedule.IsOverdue(index, (node.Clock.MonotonicUs - sinceUs) / 1000))
         {
             node.Log.SnapshotUnconfirmed(group.Id, group.Name, index);
             Record();

@@ -24,7 +24,7 @@ internal sealed class SnapshotSchedule(
     public bool IsDue(long nowMs) =>
         node.Options.Advanced.AutoSnapshot
         && machine.Applied > log.Snapshot.Index
-        && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs), nowMs) || WouldMakeRoom);
+        && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs - backlog.SinceMs), nowMs) || WouldMakeRoom);
 
     /// <summary>Whether the disk has space for the next snapshot, if the last one had this size.</summary>
     public bool HasRoomFor(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 2;
@@ -34,16 +34,17 @@ internal sealed class SnapshotSchedule(
 
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
     /// <remarks>A confirmation takes a few heartbeats, however quickly the log grows.</remarks>
-    public bool IsOverdue(ulong savedIndex, long waitedMs, long nowMs) => space.IsLow
-        || (waitedMs >= node.Options.Raft.ElectionTimeoutMaxMs && PressureSince(savedIndex, nowMs) >= SnapshotTiming.ConfirmationPatience);
+    public bool IsOverdue(ulong savedIndex, long waitedMs) => space.IsLow
+        || (waitedMs >= node.Options.Raft.ElectionTimeoutMaxMs
+            && PressureSince(savedIndex, waitedMs) >= SnapshotTiming.ConfirmationPatience);
 
     /// <summary>At least one entry is counted, so that the interval ends a wait in an idle group too.</summary>
-    private double PressureSince(ulong index, long nowMs) => SnapshotTiming.Pressure(
+    private double PressureSince(ulong index, long elapsedMs) => SnapshotTiming.Pressure(
         node.Options.Raft,
         machine.Applied > index ? machine.Applied - index : 1,
         backlog.Bytes,
         backlog.SnapshotBytes,
-        nowMs - backlog.SinceMs);
+        elapsedMs);
 
     private bool IsThisMembersTurn(double pressure, long nowMs)
     {

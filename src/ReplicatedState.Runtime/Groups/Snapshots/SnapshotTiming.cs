@@ -29,7 +29,7 @@ internal static class SnapshotTiming
     /// <param name="entries">Entries applied since the last snapshot.</param>
     /// <param name="bytes">The size of these entries.</param>
     /// <param name="snapshotBytes">The size of the last snapshot: a large state isn't written again for a little log.</param>
-    /// <param name="elapsedMs">The time since the first of the entries.</param>
+    /// <param name="elapsedMs">The time that counts against the interval.</param>
     public static double Pressure(RaftOptions options, ulong entries, long bytes, long snapshotBytes, long elapsedMs)
     {
         if (entries == 0)
