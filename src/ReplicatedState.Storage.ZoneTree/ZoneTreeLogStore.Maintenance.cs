@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using ZoneTree;
 using ZoneTree.Core;
 using ZoneTree.Options;
-using ZoneTree.Segments;
 
 namespace ReplicatedState.Storage.ZoneTree;
 
@@ -12,23 +11,19 @@ public sealed partial class ZoneTreeLogStore
 {
     private const int SlowdownMs = 20;
 
-    /// <summary>Below the large object heap, which only a full collection frees.</summary>
-    private const int MergedBlockBytesMin = 64 * 1024;
-
     /// <summary>The store is quiet if less than this part of a segment is written between two trims.</summary>
     private const int QuietDivisor = 64;
 
     private readonly DiskSegmentOptions _merged;
-    private int _rowBytesMax;
+    private readonly MergedParts _parts;
     private int _frozenOwnRows;
-    private long _readBytes;
     private long _segmentBytes;
     private long _frozenBytes;
     private long _mergingBytes;
-    private long _mergedBytes;
     private long _bytesSinceTrim;
     private bool _isQuiet;
     private bool _compactedSinceMerge;
+    private long _postponedBytes;
     private Thread? _merge;
     private volatile PartCutter? _cutter;
     private MergeResult _mergeResult;
@@ -71,22 +66,32 @@ public sealed partial class ZoneTreeLogStore
     public bool TrimMemory()
     {
         ThrowIfUnusable();
-        if (Interlocked.Exchange(ref _readBytes, 0) > 0)
-            _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
+        _readBuffers.Release();
         _isQuiet = _bytesSinceTrim < _options.SegmentBytes / QuietDivisor;
         _bytesSinceTrim = 0;
-        return _merge is not null || IsMergeDue;
+        _compactedSinceMerge |= _isQuiet && _postponedBytes > 0;
+        return _merge is not null || IsMergeDue || IsCleanUpDue;
     }
 
     private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _isQuiet || _frozenBytes >= _options.FrozenBytesMax);
 
     /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
-    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _mergedBytes >= _options.SegmentBytes;
+    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _parts.Bytes >= _options.SegmentBytes;
 
-    private HashSet<string> MergedFiles => FilesOf(_tree.Maintenance.DiskSegment);
-
-    private static HashSet<string> FilesOf(IDiskSegment<long, byte[]> merged) =>
-        [.. merged.GetFiles().Select(static file => file.FileName)];
+    /// <summary>
+    /// A merge may write the remaining entries of the log again, and makes a part for each other log with new ones. It waits until it frees
+    /// as much, or until writes pause.
+    /// </summary>
+    private void OnCompacted(GroupLog log)
+    {
+        if (log.CompactedEntries < log.LastIndex - log.Base.Index)
+            return;
+        _postponedBytes += (long)(log.CompactedEntries * log.RowBytes);
+        log.CompactedEntries = 0;
+        int newParts = _groups.Values.Count(other => other.HasUnmergedRows && other != log);
+        long mergeBytes = _options.FrozenBytesMax;
+        _compactedSinceMerge |= _postponedBytes >= Math.Min(2 * newParts * PartBudget.PartBytesMin(mergeBytes), mergeBytes);
+    }
 
     /// <summary>
     /// Starts a new writable segment. ZoneTree then prepares the next one on a pool thread, which includes syncs. The store waits for that,
@@ -115,25 +120,18 @@ public sealed partial class ZoneTreeLogStore
             _merge?.Join(timeoutMs);
     }
 
-    /// <summary>ZoneTree keeps every block that a reader has loaded until it is told to release them. Any thread.</summary>
-    private void CountRead(long bytes)
-    {
-        if (Interlocked.Add(ref _readBytes, bytes) < _options.SegmentBytes)
-            return;
-        Volatile.Write(ref _readBytes, 0);
-        _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
-    }
-
     private void BeginMerge(bool freesAll = false)
     {
-        _compactedSinceMerge = false;
-        foreach (GroupLog log in _groups.Values)
-            log.CompactedEntries = 0;
+        (_compactedSinceMerge, _postponedBytes) = (false, 0);
         _mergingBytes = _frozenBytes;
-        // To read a row, ZoneTree copies its rest again for every block that it spans. Each file records its own block size.
-        _merged.CompressionBlockSize = Math.Max(MergedBlockBytesMin, _rowBytesMax / 2);
         var rows = new LiveRows(_frozenOwnRows, _groups.Values);
-        _cutter = new PartCutter(rows, new MergePlan(rows, StoredParts(), _options.FrozenBytesMax, freesAll), _merged);
+        _cutter = new PartCutter(rows, new MergePlan(rows, _parts.All, _options.FrozenBytesMax, freesAll), _merged, _readBuffers.OnRead);
+        foreach (GroupLog log in _groups.Values)
+        {
+            log.CompactedEntries = 0;
+            log.HasUnmergedRows &= log.LastIndex > log.FrozenThrough;
+        }
+
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
         if (!_options.MergeOnOwnThread)
@@ -141,14 +139,6 @@ public sealed partial class ZoneTreeLogStore
             _merge?.Join();
             EndMerge();
         }
-    }
-
-    private IEnumerable<StoredPart> StoredParts()
-    {
-        IDiskSegment<long, byte[]> merged = _tree.Maintenance.DiskSegment;
-        (long[] firstKeys, long[] lastKeys) = (merged.GetFirstKeysOfEveryPart(), merged.GetLastKeysOfEveryPart());
-        for (int i = 0; i < firstKeys.Length; i++)
-            yield return new StoredPart(firstKeys[i], lastKeys[i], merged.GetPart(i).Length, _files.BytesOf(FilesOf(merged.GetPart(i))));
     }
 
     /// <summary>
@@ -190,8 +180,8 @@ public sealed partial class ZoneTreeLogStore
             throw new StorageFailedException(
                 $"A merge of the log's segments ended with {_mergeResult}: {_directory}. Check the disk, then restart the node.");
         _frozenBytes -= _mergingBytes;
-        _mergedBytes = _files.BytesOf(MergedFiles);
-        _tree.Maintenance.ReleaseReadBuffers(long.MaxValue);
+        _parts.Read(_tree.Maintenance.DiskSegment);
+        _readBuffers.Release();
         return true;
     }
 

@@ -21,6 +21,7 @@ public sealed partial class ZoneTreeLogStore
         _failure = failure;
         _prefixes = new Prefixes();
         _files = new DiskFileStreamProvider(disk, directory, failure, options);
+        _parts = new MergedParts(_files);
         _files.RewriteJournal();
         ZoneTreeFactory<long, byte[]> factory = new ZoneTreeFactory<long, byte[]>(_files)
             .SetLogger(logger)
@@ -34,6 +35,7 @@ public sealed partial class ZoneTreeLogStore
             .Configure(tree => Configure(tree, options))
             .Configure(tree => tree.MergeFilterFactory = _ => _cutter);
         _tree = factory.OpenOrCreate();
+        _readBuffers = new ReadBuffers(_tree.Maintenance, options.SegmentBytes);
         _merged = factory.Options.DiskSegmentOptions;
         _tree.Maintenance.OnMergeOperationEnded += OnMergeEnded;
     }
@@ -57,6 +59,7 @@ public sealed partial class ZoneTreeLogStore
             store = new ZoneTreeLogStore(
                 disk, full, options ?? new ZoneTreeLogStoreOptions(), new StoreLogger(failure, logger ?? NullLogger.Instance), failure);
             failure.ThrowIfFailed();
+            store._parts.Read(store._tree.Maintenance.DiskSegment);
             store.LoadRows();
             foreach (GroupLog log in store._groups.Values)
                 store.CheckEntries(log);
@@ -64,13 +67,12 @@ public sealed partial class ZoneTreeLogStore
             // From now on, the node relies on this data without writing it again, so it must be durable. A part of it may exist only in the
             // mapped tail, or in the operating system's cache if the last process was killed.
             store.Sync();
-            store._files.DeleteSegmentsExcept(store.MergedFiles);
+            store._files.DeleteSegmentsExcept(MergedParts.FilesOf(store._tree.Maintenance.DiskSegment));
 
             // The last process may have ended between a compaction and its merge.
-            store._mergedBytes = store._files.BytesOf(store.MergedFiles);
             long liveBytes = store._segmentBytes; // the check has counted the merged rows too
-            store._segmentBytes = store.ReplayedBytes();
-            store._compactedSinceMerge = Math.Max(store._mergedBytes, store._segmentBytes) > 2 * liveBytes;
+            store._segmentBytes = store.CountReplayedRows();
+            store._compactedSinceMerge = Math.Max(store._parts.Bytes, store._segmentBytes) > 2 * liveBytes;
             if (store._options.MergeOnOpen)
                 store.MergeAll();
             return store;
@@ -102,7 +104,7 @@ public sealed partial class ZoneTreeLogStore
         tree.WriteAheadLogOptions.SyncCompressedModeOptions.EnableTailWriterJob = false;
         tree.DiskSegmentOptions.CompressionMethod = CompressionMethod.None;
         tree.DiskSegmentOptions.CompressionLevel = 0;
-        tree.DiskSegmentOptions.CompressionBlockSize = MergedBlockBytesMin;
+        tree.DiskSegmentOptions.CompressionBlockSize = PartBudget.BlockBytesMin;
         // These caches count values, not bytes, and an entry is seldom read twice.
         tree.DiskSegmentOptions.ValueCacheSize = 0;
         tree.DiskSegmentOptions.MaterializedEntryCacheSize = 0;
@@ -111,15 +113,23 @@ public sealed partial class ZoneTreeLogStore
     }
 
     /// <summary>
-    /// The rows in memory, with the compacted ones. Without those, short runs would never fill a segment, and so never free any.
+    /// Notes which logs have rows in memory, and returns their bytes. Compacted rows count too: without those, short runs would never fill
+    /// a segment, and so never free any.
     /// </summary>
-    private long ReplayedBytes()
+    private long CountReplayedRows()
     {
         long bytes = 0;
+        var slots = new HashSet<int>();
         using IZoneTreeIterator<long, byte[]> rows =
             ((ZoneTree<long, byte[]>)_tree).CreateInMemorySegmentsIterator(autoRefresh: false, includeDeletedRecords: true);
         while (rows.Next())
+        {
             bytes += rows.CurrentValue.Length + RowOverheadBytes;
+            slots.Add(LogKey.SlotOf(rows.CurrentKey));
+        }
+
+        foreach (GroupLog log in _groups.Values)
+            log.HasUnmergedRows = slots.Contains(log.Slot);
         return bytes;
     }
 
@@ -170,7 +180,7 @@ public sealed partial class ZoneTreeLogStore
     {
         ulong term = log.Base.Term;
         long end = LogKey.Entry(log.Slot, LogKey.IndexMax);
-        using IZoneTreeIterator<long, byte[]> iterator = _tree.CreateIterator(IteratorType.NoRefresh, false, false);
+        using IZoneTreeIterator<long, byte[]> iterator = _tree.CreateIterator(IteratorType.NoRefresh, false, false, _parts.ReadAheadRows);
         iterator.Seek(LogKey.Entry(log.Slot, log.Base.Index + 1));
         while (iterator.Next() && iterator.CurrentKey <= end)
         {
@@ -185,6 +195,7 @@ public sealed partial class ZoneTreeLogStore
             term = entryTerm;
             log.OnAppended(index, iterator.CurrentValue.Length + RowOverheadBytes);
             CountRow(iterator.CurrentValue);
+            _readBuffers.OnRead(iterator.CurrentValue.Length);
         }
 
         if (log.HardState.Term < term)

@@ -43,6 +43,7 @@ public sealed partial class ZoneTreeLogStore
         byte[] record = LogRecord.OfEntry(key, entry);
         Put(key, record);
         log.OnAppended(entry.Index, record.Length + RowOverheadBytes);
+        log.HasUnmergedRows = true;
     }
 
     private void Truncate(GroupLog log, ulong from)
@@ -94,6 +95,5 @@ public sealed partial class ZoneTreeLogStore
     {
         _segmentBytes += record.Length + RowOverheadBytes;
         _bytesSinceTrim += record.Length + RowOverheadBytes;
-        _rowBytesMax = Math.Max(_rowBytesMax, record.Length);
     }
 }

@@ -27,6 +27,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
     private readonly DiskFileStreamProvider _files;
     private readonly IZoneTree<long, byte[]> _tree;
     private readonly Prefixes _prefixes;
+    private readonly ReadBuffers _readBuffers;
     private readonly ConcurrentDictionary<GroupId, GroupLog> _groups = new();
     private readonly List<GroupLog> _unpublished = [];
     private int _slotsUsed;
@@ -107,8 +108,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
                 newBase.Index <= log.LastIndex && TermAt(log, newBase.Index) == newBase.Term, "the new base is an entry of the log");
             log.CompactedEntries += newBase.Index - log.Base.Index;
             MoveBase(log, newBase, log.Snapshot);
-            // A merge may write all remaining entries again, so it has to free at least as many.
-            _compactedSinceMerge |= log.CompactedEntries >= log.LastIndex - newBase.Index;
+            OnCompacted(log);
         }
         catch (Exception error)
         {
@@ -155,7 +155,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
             into[count++] = entry;
         }
 
-        CountRead(bytes);
+        _readBuffers.OnRead(bytes);
         return count;
     }
 

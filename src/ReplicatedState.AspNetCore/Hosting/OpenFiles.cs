@@ -5,7 +5,7 @@ namespace ReplicatedState.AspNetCore.Hosting;
 /// <summary>Checks that clients can't use up the process's descriptors. Without one, a write stops the node, or .NET aborts.</summary>
 internal static class OpenFiles
 {
-    /// <summary>Assemblies, log, snapshots and peers. A small node has about 290 open, and ZoneTree adds two for each part.</summary>
+    /// <summary>Assemblies, log, snapshots and peers. A small node has about 290 open, and ZoneTree adds up to 192 of its parts.</summary>
     private const int BesidesConnections = 768;
 
     /// <summary>The warning for this process; null if its limit suffices or is unknown.</summary>

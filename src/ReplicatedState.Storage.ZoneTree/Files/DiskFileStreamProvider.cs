@@ -72,9 +72,8 @@ internal sealed class DiskFileStreamProvider : IFileStreamProvider
         {
             if (SegmentFiles.Includes(path))
             {
-                if (access != FileAccess.Read)
-                    return new PlainFileStream(_segments.Create(path), _failure, writable: true);
-                _segments.Check(path);
+                bool writable = access != FileAccess.Read;
+                return new PlainFileStream(writable ? _segments.Create(path) : _segments.Open(path), _failure, writable);
             }
 
             bool ofJournal = Path.GetDirectoryName(path) == _journal;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Storage.ZoneTree;
@@ -5,7 +6,10 @@ namespace ReplicatedState.Storage.ZoneTree;
 /// <summary>A file for metadata or merged segments. Small writes are buffered; all other operations go directly to the file.</summary>
 internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, bool writable) : DiskFileStream(file.Path)
 {
-    private readonly byte[] _gathered = new byte[writable ? 64 * 1024 : 0];
+    private const int GatheredBytesMax = 64 * 1024;
+
+    /// <summary>Held only until it is written, because ZoneTree keeps the stream of a finished part.</summary>
+    private byte[]? _gathered;
     private long _gatheredAt;
     private int _gatheredCount;
 
@@ -53,9 +57,9 @@ internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, b
 
     protected override void WriteAt(long position, ReadOnlySpan<byte> bytes)
     {
-        if (_gatheredCount > 0 && (position != _gatheredAt + _gatheredCount || bytes.Length > _gathered.Length - _gatheredCount))
+        if (_gatheredCount > 0 && (position != _gatheredAt + _gatheredCount || bytes.Length > GatheredBytesMax - _gatheredCount))
             Drain();
-        if (bytes.Length > _gathered.Length)
+        if (bytes.Length >= GatheredBytesMax)
         {
             WriteThrough(position, bytes);
             return;
@@ -63,6 +67,7 @@ internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, b
 
         if (_gatheredCount == 0)
             _gatheredAt = position;
+        _gathered ??= ArrayPool<byte>.Shared.Rent(GatheredBytesMax);
         bytes.CopyTo(_gathered.AsSpan(_gatheredCount));
         _gatheredCount += bytes.Length;
     }
@@ -82,10 +87,11 @@ internal sealed class PlainFileStream(IStorageFile file, StoreFailure failure, b
 
     private void Drain()
     {
-        if (_gatheredCount == 0)
+        if (_gathered is null)
             return;
         WriteThrough(_gatheredAt, _gathered.AsSpan(0, _gatheredCount));
-        _gatheredCount = 0;
+        ArrayPool<byte>.Shared.Return(_gathered);
+        (_gathered, _gatheredCount) = (null, 0);
     }
 
     private void WriteThrough(long position, ReadOnlySpan<byte> bytes)

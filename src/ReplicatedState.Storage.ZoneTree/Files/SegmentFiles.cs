@@ -9,7 +9,11 @@ namespace ReplicatedState.Storage.ZoneTree;
 /// </remarks>
 internal sealed class SegmentFiles(IDisk disk)
 {
+    /// <summary>ZoneTree uses two files of each part. The host's check of the process's limit leaves room for these.</summary>
+    public const int OpenFilesMax = 192;
+
     private const string Suffix = ".sum";
+    private readonly OpenFileLimit _open = new(OpenFilesMax);
 
     public static bool Includes(string path) => Path.GetExtension(path) is ".multi" or ".z";
 
@@ -21,11 +25,23 @@ internal sealed class SegmentFiles(IDisk disk)
     {
         Delete(Path.Combine(Path.GetDirectoryName(path)!, Path.GetFileName(path).Split('.')[0] + ".multi"));
         Delete(path);
-        return new HashedFile(disk.Open(path, FileOpenMode.New), checksum => WriteChecksum(path, checksum));
+        return new HashedFile(new ClosableFile(disk, _open, path, FileOpenMode.New), checksum => WriteChecksum(path, checksum));
     }
 
     /// <exception cref="InvalidDataException">The file is damaged.</exception>
-    public void Check(string path)
+    public IStorageFile Open(string path)
+    {
+        Check(path);
+        return new ClosableFile(disk, _open, path, FileOpenMode.Existing);
+    }
+
+    public void Delete(string path)
+    {
+        foreach (string file in new[] { path + Suffix, path }.Where(disk.FileExists))
+            disk.Delete(file);
+    }
+
+    private void Check(string path)
     {
         if (!disk.FileExists(path + Suffix))
             return;
@@ -34,12 +50,6 @@ internal sealed class SegmentFiles(IDisk disk)
         Span<byte> expected = stackalloc byte[sizeof(ulong)];
         if (!expected[..file.Read(0, expected)].SequenceEqual(content.Checksum()))
             throw new InvalidDataException($"{path} doesn't fit its checksum");
-    }
-
-    public void Delete(string path)
-    {
-        foreach (string file in new[] { path + Suffix, path }.Where(disk.FileExists))
-            disk.Delete(file);
     }
 
     /// <summary>A torn checksum does no harm: ZoneTree uses a new segment only after this call and a sync of the directory.</summary>

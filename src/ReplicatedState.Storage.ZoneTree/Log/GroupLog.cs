@@ -11,6 +11,7 @@ internal sealed class GroupLog(GroupId group, int slot)
     // A position consists of two words. With a single reference, readers always get a matching pair.
     private volatile StrongPosition _base = new(default);
     private ulong _lastIndex;
+    private (int Bytes, ulong LastIndex) _largeRows;
 
     public GroupId Group => group;
 
@@ -40,8 +41,14 @@ internal sealed class GroupLog(GroupId group, int slot)
     /// <summary>The last index when the newest segment was frozen. A merge sees the log as it was then.</summary>
     public ulong FrozenThrough { get; set; }
 
+    /// <summary>Whether entries were appended that no merge has begun with.</summary>
+    public bool HasUnmergedRows { get; set; }
+
     /// <summary>The moving average of the entries' sizes.</summary>
     public double RowBytes { get; private set; }
+
+    /// <summary>The size of the largest row above two blocks; 0 once all of them are compacted.</summary>
+    public int LargeRowBytes => _largeRows.LastIndex > Base.Index ? _largeRows.Bytes : 0;
 
     /// <summary>The rows that describe this log in slot 0.</summary>
     public int OwnRows => 1 + (HardState == default ? 0 : 1) + (ReferenceEquals(Snapshot, SnapshotMeta.None) ? 0 : 1);
@@ -49,6 +56,8 @@ internal sealed class GroupLog(GroupId group, int slot)
     public void OnAppended(ulong index, int rowBytes)
     {
         RowBytes += (rowBytes - RowBytes) / (index - Base.Index);
+        if (rowBytes > 2 * PartBudget.BlockBytesMin)
+            _largeRows = (Math.Max(LargeRowBytes, rowBytes), index);
         LastIndex = index;
     }
 

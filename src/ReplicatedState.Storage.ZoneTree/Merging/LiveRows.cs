@@ -15,11 +15,15 @@ internal sealed class LiveRows
             while (_bySlot.Count < log.Slot)
                 _bySlot.Add(new Log(Count, Count, FirstIndex: 0, RowBytes: 0, Bytes));
             long rows = Math.Max(0, (long)log.FrozenThrough - (long)log.Base.Index);
-            _bySlot.Add(new Log(Count, Count + rows, (long)log.Base.Index + 1, (long)log.RowBytes, Bytes));
+            _bySlot.Add(new Log(Count, Count + rows, (long)log.Base.Index + 1, (long)log.RowBytes, Bytes, log.HasUnmergedRows));
+            LargeRowBytes = Math.Max(LargeRowBytes, log.LargeRowBytes);
         }
     }
 
     public IReadOnlyList<Log> Logs => _bySlot;
+
+    /// <inheritdoc cref="GroupLog.LargeRowBytes"/>
+    public int LargeRowBytes { get; }
 
     public long Count => _bySlot[^1].End;
 
@@ -29,6 +33,20 @@ internal sealed class LiveRows
     /// <summary>A merge takes its segments later, on its own thread. A group that is new by then counts as empty.</summary>
     public Log LogOf(long key) =>
         LogKey.SlotOf(key) < _bySlot.Count ? _bySlot[LogKey.SlotOf(key)] : new Log(Count, Count, FirstIndex: 0, RowBytes: 0, Bytes);
+
+    /// <summary>The logs that may have rows from one number up to, but without, another.</summary>
+    public IEnumerable<Log> LogsBetween(long start, long end)
+    {
+        int slot = 0;
+        for (int last = _bySlot.Count - 1; slot < last;)
+        {
+            int middle = (slot + last) / 2;
+            (slot, last) = _bySlot[middle].End <= start ? (middle + 1, last) : (slot, middle);
+        }
+
+        while (slot < _bySlot.Count && _bySlot[slot].Start < end)
+            yield return _bySlot[slot++];
+    }
 
     /// <summary>The rows before the key of an entry, which needn't be live itself.</summary>
     public long CountBefore(long key)
@@ -45,7 +63,7 @@ internal sealed class LiveRows
     }
 
     /// <summary>The rows of one slot: from number <paramref name="Start"/> up to, but without, <paramref name="End"/>.</summary>
-    public readonly record struct Log(long Start, long End, long FirstIndex, long RowBytes, long BytesBefore)
+    public readonly record struct Log(long Start, long End, long FirstIndex, long RowBytes, long BytesBefore, bool IsWritten = false)
     {
         public long Bytes => (End - Start) * RowBytes;
     }

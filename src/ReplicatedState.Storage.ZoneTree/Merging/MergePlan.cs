@@ -2,27 +2,23 @@ namespace ReplicatedState.Storage.ZoneTree;
 
 /// <summary>Chooses the parts of the merged segment that a merge keeps as they are, and where it cuts the rest into new ones.</summary>
 /// <remarks>
-/// ZoneTree can keep a part that no new row touches, and drops a compacted one without reading it. So a long log gets parts of its own,
-/// and most of its entries are merged only once. But each part holds open files, and its first and last row stay in memory. So short logs
-/// share parts, and small neighbours are joined. A plan that doesn't fit the rows costs time, but no data.
+/// ZoneTree can keep a part that no new row touches, and drops a compacted one without reading it. So a log gets parts of its own, and most
+/// of its entries are merged only once. The plan raises the size of a part until they fit the <see cref="PartBudget"/>: small neighbours
+/// are joined, and short logs share parts. A plan that doesn't fit the rows costs time, but no data.
 /// </remarks>
 internal sealed class MergePlan
 {
-    /// <summary>About this many full parts hold all logs.</summary>
-    private const int FullPartsMax = 24;
-
     /// <summary>ZoneTree keeps only parts that are longer than the first new one, and can't end that before its second row.</summary>
     private const int KeptRowsMin = 3;
 
     private readonly LiveRows _rows;
+    private readonly PartBudget _budget;
     private readonly List<StoredPart> _usable;
+    private readonly Dictionary<(long Start, long End), StoredPart> _usableByRows = [];
     private readonly List<Part> _parts = [];
 
     /// <summary>A part of this size isn't joined with others.</summary>
-    private readonly long _fullBytes;
-
-    /// <summary>Less isn't worth a part of its own. It is at most half a full part, so growing logs keep their parts.</summary>
-    private readonly long _smallBytes;
+    private long _fullBytes;
 
     /// <param name="rows">What the merge will leave.</param>
     /// <param name="stored">The present parts, in order.</param>
@@ -32,26 +28,38 @@ internal sealed class MergePlan
     {
         _rows = rows;
         _usable = [.. stored.Where(part => IsUsable(part, freesAll))];
+        _usable.ForEach(part => _usableByRows.TryAdd((StartOf(part), EndOf(part)), part));
         double rowBytes = Math.Max(1, rows.Logs.Sum(static log => (double)log.Bytes * log.RowBytes) / Math.Max(1, rows.Bytes));
+        _budget = new PartBudget(mergeBytes, rowBytes);
         long allBytes = Math.Max(rows.Bytes, _usable.Sum(BytesOf));
-
-        // The outer rows of the full parts take a quarter of mergeBytes. There can be four times as many small ones.
-        long fullParts = (long)Math.Clamp(mergeBytes / rowBytes / 8, 1, FullPartsMax);
-        _fullBytes = Math.Max(mergeBytes / 2, allBytes / fullParts) + 1;
-        _smallBytes = Math.Max(mergeBytes / 64, allBytes / Math.Min(4 * fullParts, 2 * FullPartsMax)) + 1;
-        foreach (StoredPart kept in WithoutJoined(_usable.Where(part => BytesOf(part) >= _smallBytes)))
-        {
-            CutUpTo(StartOf(kept));
-            CutAt(EndOf(kept));
-        }
-
-        CutUpTo(rows.Count);
+        Cut(Math.Max(_budget.FullBytesMin, allBytes / _budget.FullPartsMax) + 1);
+        while (!FitsBudget(allBytes))
+            Cut(_fullBytes + (_fullBytes / 2));
     }
 
     /// <summary>The parts after the merge, in order.</summary>
     public IReadOnlyList<Part> Parts => _parts;
 
+    /// <inheritdoc cref="PartBudget.BlockBytes"/>
+    public int BlockBytes => _budget.BlockBytes(_rows.LargeRowBytes);
+
+    /// <summary>Less isn't worth a part of its own. It is below a full part, so growing logs keep their parts.</summary>
+    private long SmallBytes => Math.Max(PartBudget.PartBytesMin(_budget.MergeBytes), _fullBytes / 4);
+
     private long Planned => _parts.Count == 0 ? 0 : _parts[^1].End;
+
+    private bool FitsBudget(long allBytes)
+    {
+        // A written log gains from a part of its own only if the next merge has room for a second one.
+        long[] written = [.. _rows.Logs.Where(static log => log.IsWritten).Select(static log => log.Bytes)];
+        if (Math.Max(_parts.Count, 2 * written.Count(bytes => bytes >= SmallBytes)) > _budget.PartsMax)
+            return false;
+
+        // Each merge rewrites the short ones, which many parts make slower. Kept parts show the large rows that a log's average hides.
+        long shortBytes = written.Where(bytes => bytes < Math.Max(2 * SmallBytes, _budget.LongLogBytesMin)).Sum();
+        long outerBytes = _parts.Sum(static part => 2 * part.Kept?.Bytes / part.Kept?.Rows ?? 0);
+        return _parts.Count <= PartBudget.FewParts || (shortBytes <= allBytes / 4 && outerBytes <= _budget.MergeBytes);
+    }
 
     private long StartOf(StoredPart part) => _rows.CountBefore(part.FirstKey);
 
@@ -71,6 +79,19 @@ internal sealed class MergePlan
             return false;
         long live = EndOf(part) - StartOf(part);
         return freesAll || LogKey.SlotOf(part.FirstKey) != LogKey.SlotOf(part.LastKey) ? live == part.Rows : 2 * live > part.Rows;
+    }
+
+    private void Cut(long fullBytes)
+    {
+        _fullBytes = fullBytes;
+        _parts.Clear();
+        foreach (StoredPart kept in WithoutJoined(_usable.Where(part => BytesOf(part) >= SmallBytes)))
+        {
+            CutUpTo(StartOf(kept));
+            CutAt(EndOf(kept));
+        }
+
+        CutUpTo(_rows.Count);
     }
 
     /// <summary>
@@ -96,15 +117,15 @@ internal sealed class MergePlan
     private void CutUpTo(long limit)
     {
         long sharedBytes = 0;
-        foreach (LiveRows.Log log in _rows.Logs)
+        foreach (LiveRows.Log log in _rows.LogsBetween(Planned, limit))
         {
             (long start, long end) = (Math.Max(log.Start, Planned), Math.Min(log.End, limit));
             if (start >= end)
                 continue;
             long bytes = (end - start) * log.RowBytes;
-            if (log.Bytes >= _smallBytes && log.End - log.Start >= KeptRowsMin)
+            if (log.Bytes >= SmallBytes && log.End - log.Start >= KeptRowsMin)
             {
-                long pieces = Math.Max(1, bytes / _fullBytes);
+                long pieces = Math.Max(1, bytes / Math.Max(_fullBytes, (_budget.MergeBytes / 2) + 1));
                 for (long piece = 0; piece <= pieces; piece++)
                     CutAt(start + ((end - start) * piece / pieces));
                 sharedBytes = 0;
@@ -124,12 +145,12 @@ internal sealed class MergePlan
     {
         if (end <= Planned)
             return;
-        int same = _usable.FindIndex(part => StartOf(part) == Planned && EndOf(part) == end);
+        bool exists = _usableByRows.TryGetValue((Planned, end), out StoredPart same);
 
         // ZoneTree can't end a part of one row, such as the entry of a new term in an idle log. It would rewrite the kept part behind it.
-        if (same >= 0 && _parts is [.., var before, var last] && last.End - before.End == 1)
+        if (exists && _parts is [.., var before, var last] && last.End - before.End == 1)
             _parts.RemoveAt(_parts.Count - 2);
-        _parts.Add(new Part(end, same < 0 ? null : _usable[same]));
+        _parts.Add(new Part(end, exists ? same : null));
     }
 
     /// <summary>A part that ends before the live row number <paramref name="End"/>. It is new unless <paramref name="Kept"/>.</summary>

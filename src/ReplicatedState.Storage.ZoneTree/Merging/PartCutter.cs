@@ -16,13 +16,15 @@ internal sealed class PartCutter : IMergeFilter<long, byte[]>
     private readonly MergePlan.Part[] _parts;
     private readonly Dictionary<long, StoredPart> _kept;
     private readonly DiskSegmentOptions _options;
+    private readonly Action<long> _onRow;
     private long _passed;
     private int _current;
 
-    /// <summary>Sets the length of the first part.</summary>
-    public PartCutter(LiveRows rows, MergePlan plan, DiskSegmentOptions options)
+    /// <summary>Sets the length of the first part. <paramref name="onRow"/> gets the size of each row that the merge writes.</summary>
+    public PartCutter(LiveRows rows, MergePlan plan, DiskSegmentOptions options, Action<long> onRow)
     {
-        (_rows, _parts, _options) = (rows, [.. plan.Parts], options);
+        (_rows, _parts, _options, _onRow) = (rows, [.. plan.Parts], options, onRow);
+        options.CompressionBlockSize = plan.BlockBytes;
         _kept = _parts.Select(static part => part.Kept).OfType<StoredPart>().ToDictionary(static part => part.FirstKey);
 
         // ZoneTree keeps only parts that are longer than the length with which the merge begins.
@@ -35,6 +37,7 @@ internal sealed class PartCutter : IMergeFilter<long, byte[]>
     /// <inheritdoc/>
     public bool Keep(in long key, in byte[] value)
     {
+        _onRow(value.Length);
         _passed = key < LogKey.FirstEntry ? _passed + 1 : _rows.CountBefore(key + 1);
         while (_current < _parts.Length && _parts[_current].End <= _passed)
             _current++;
