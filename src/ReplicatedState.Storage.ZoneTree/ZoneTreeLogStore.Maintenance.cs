@@ -9,7 +9,10 @@ namespace ReplicatedState.Storage.ZoneTree;
 // the work of ZoneTree's own maintainer, and happens only at times that the store chooses.
 public sealed partial class ZoneTreeLogStore
 {
-    private const int SlowdownMs = 20;
+    /// <summary>Well below an election timeout. The next write waits again.</summary>
+    private const int SlowdownMsMax = 200;
+
+    private const int SlowdownStepMs = 2;
 
     /// <summary>The store is quiet if less than this part of a segment is written between two trims.</summary>
     private const int QuietDivisor = 64;
@@ -113,11 +116,23 @@ public sealed partial class ZoneTreeLogStore
         }
     }
 
-    /// <summary>Writes that outrun a merge stay in memory. So syncs are slowed down at half of the limit, and writes wait at it.</summary>
-    private void WaitForMerge(long fromAheadBytes, int timeoutMs)
+    /// <summary>
+    /// Writes that outrun a merge stay in memory, so they wait at a limit. Its second half is given out as the merge proceeds. So a long
+    /// merge slows writes down, instead of stopping them for seconds.
+    /// </summary>
+    private void WaitForMerge(int slowdownMsMax)
     {
-        if (_frozenBytes - _mergingBytes >= fromAheadBytes)
-            _merge?.Join(timeoutMs);
+        if (_merge is null || _cutter is not { } cutter)
+            return;
+        long frozenAhead = _frozenBytes - _mergingBytes;
+        if (frozenAhead >= _options.FrozenBytesMax)
+            _merge.Join();
+        for (int waitedMs = 0; waitedMs < slowdownMsMax; waitedMs += SlowdownStepMs)
+        {
+            double share = (4 + (3 * cutter.Progress)) / 8; // the last eighth is for the syncs and deletions behind the last row
+            if (frozenAhead + _segmentBytes <= _options.FrozenBytesMax * share || _merge.Join(SlowdownStepMs))
+                return;
+        }
     }
 
     private void BeginMerge(bool freesAll = false)

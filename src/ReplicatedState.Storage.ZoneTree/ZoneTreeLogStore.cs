@@ -53,7 +53,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
-            WaitForMerge(_options.FrozenBytesMax, Timeout.Infinite);
+            WaitForMerge(operation.Entries.Count > 0 ? SlowdownMsMax : 0); // a vote takes hardly any memory
             GroupLog log = FindOrAdd(group);
             if (operation.HardState is { } hardState)
                 WriteHardState(log, hardState);
@@ -79,7 +79,6 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
-            WaitForMerge(_options.FrozenBytesMax / 2, SlowdownMs);
             // In shared mode, the sync runs on this thread, before the method returns its task.
             _tree.SyncWALAsync().GetAwaiter().GetResult();
         }

@@ -1,6 +1,6 @@
 namespace ReplicatedState.Storage.ZoneTree;
 
-/// <summary>Closes the files that were opened first, so that hundreds of parts don't use up the process's descriptors. Any thread.</summary>
+/// <summary>Closes the files that were opened first, so that many parts don't use up the process's descriptors. Any thread.</summary>
 /// <remarks>It never waits for a file, so a file may call it under its own lock. Files that are in use can exceed the limit.</remarks>
 internal sealed class OpenFileLimit(int filesMax)
 {

@@ -17,6 +17,8 @@ internal sealed class PartCutter : IMergeFilter<long, byte[]>
     private readonly Dictionary<long, StoredPart> _kept;
     private readonly DiskSegmentOptions _options;
     private readonly Action<long> _onRow;
+    private readonly long _plannedRows;
+    private long _writtenRows;
     private long _passed;
     private int _current;
 
@@ -25,11 +27,15 @@ internal sealed class PartCutter : IMergeFilter<long, byte[]>
     {
         (_rows, _parts, _options, _onRow) = (rows, [.. plan.Parts], options, onRow);
         options.CompressionBlockSize = plan.BlockBytes;
+        _plannedRows = _parts.Select((part, i) => part.Kept is not null ? 0 : part.End - (i == 0 ? 0 : _parts[i - 1].End)).Sum();
         _kept = _parts.Select(static part => part.Kept).OfType<StoredPart>().ToDictionary(static part => part.FirstKey);
 
         // ZoneTree keeps only parts that are longer than the length with which the merge begins.
         SetLength(_kept.Values.Select(static part => part.Rows - 1).Append(RowsUntilNextCut()).Min());
     }
+
+    /// <summary>The share of the planned rows that the merge has written, from 0 to 1. Any thread.</summary>
+    public double Progress => Math.Min(1, (double)Volatile.Read(ref _writtenRows) / Math.Max(1, _plannedRows));
 
     /// <summary>Whether a kept part begins with this key. Any thread.</summary>
     public bool CanSkipPart(in long firstKey) => _kept.ContainsKey(firstKey);
@@ -38,6 +44,7 @@ internal sealed class PartCutter : IMergeFilter<long, byte[]>
     public bool Keep(in long key, in byte[] value)
     {
         _onRow(value.Length);
+        Volatile.Write(ref _writtenRows, _writtenRows + 1);
         _passed = key < LogKey.FirstEntry ? _passed + 1 : _rows.CountBefore(key + 1);
         while (_current < _parts.Length && _parts[_current].End <= _passed)
             _current++;

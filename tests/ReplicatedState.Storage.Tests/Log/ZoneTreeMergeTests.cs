@@ -35,6 +35,22 @@ public sealed class ZoneTreeMergeTests : IDisposable
     }
 
     [Fact]
+    public void The_progress_of_a_merge_counts_only_the_rows_that_it_writes()
+    {
+        var log = new GroupLog(Group, slot: 1);
+        for (ulong index = 1; index <= 1097; index++)
+            log.OnAppended(log.FrozenThrough = index, EntryBytes);
+        var rows = new LiveRows(ownRows: 3, [log]);
+        var kept = new StoredPart(LogKey.Entry(1, 1), LogKey.Entry(1, 1000), Rows: 1000, Bytes: 1000 * EntryBytes);
+        var cutter = new PartCutter(rows, new MergePlan(rows, [kept], mergeBytes: 1 << 20, freesAll: false), new(), static _ => { });
+
+        for (ulong index = 1001; index <= 1025; index++)
+            cutter.Keep(LogKey.Entry(1, index), []);
+
+        Assert.Equal(0.25, cutter.Progress);
+    }
+
+    [Fact]
     public void Compaction_causes_a_merge_once_it_frees_half_of_the_entries()
     {
         bool hasMerged = false;
