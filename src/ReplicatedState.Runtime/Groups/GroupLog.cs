@@ -158,7 +158,7 @@ internal sealed class GroupLog : ILogReader
     }
 
     /// <summary>Marks entries for <see cref="Trim"/> before their time.</summary>
-    public void Expire(ulong through) => _oldThrough = through;
+    public void Expire(ulong through) => _oldThrough = Math.Max(_oldThrough, through);
 
     /// <summary>Shrinks a ring that is mostly empty, and drops fetched entries: their follower may have left.</summary>
     public void TrimExcess()

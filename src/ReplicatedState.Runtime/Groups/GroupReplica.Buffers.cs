@@ -1,3 +1,5 @@
+using ReplicatedState.Runtime.Peers;
+
 namespace ReplicatedState.Runtime.Groups;
 
 // Frees the memory that the group's load doesn't need any more.
@@ -8,6 +10,10 @@ internal sealed partial class GroupReplica
     private void TrimBuffers(long nowMs)
     {
         Parts.Log.OnTick(Parts.Machine.Applied, nowMs);
+
+        // Only a later leader could use such entries, so all groups together keep as many as one may cache.
+        if (_services.Memory.EntryBytes >= _services.Node.Options.Raft.LogCacheBytes)
+            Parts.Log.Expire(LastUnneededIndex(nowMs));
         Parts.Payloads.OnTick(nowMs, _services.Memory.IsTight);
         if (!_burstEnd.IsDue(Parts.Log.LastIndex, nowMs))
             return;
@@ -18,5 +24,18 @@ internal sealed partial class GroupReplica
         Parts.Proposals.TrimExcess();
         Parts.Reads.TrimExcess();
         Parts.Apply.TrimExcess();
+    }
+
+    /// <summary>The last entry that is applied here, and stored by every follower that answers.</summary>
+    private ulong LastUnneededIndex(long nowMs)
+    {
+        ulong last = Parts.Machine.Applied;
+        foreach (Peer peer in _services.Peers.All)
+        {
+            if (_core.ProgressOf(peer.Id) is { } follower && Parts.Reports.IsAround(peer.Id, nowMs))
+                last = Math.Min(last, follower.Match);
+        }
+
+        return last;
     }
 }

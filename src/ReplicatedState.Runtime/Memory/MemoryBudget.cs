@@ -18,6 +18,9 @@ internal sealed class MemoryBudget(SlabPool slabs, Func<long> bytesMax, long hea
     /// <summary>Bytes in use.</summary>
     public long Bytes => slabs.RentedBytes + Interlocked.Read(ref _captured);
 
+    /// <summary>Bytes of entries and messages, in all groups.</summary>
+    public long EntryBytes => slabs.RentedBytes;
+
     /// <summary>Whether applied entries should leave the caches. That costs less than what follows from <see cref="IsTight"/>.</summary>
     public bool AreCachesFull => slabs.RentedBytes >= heapBytes / 4 && bytesMax() == 0;
 

@@ -48,6 +48,7 @@ public sealed record RaftOptions
 
     /// <summary>
     /// The bytes of entries that each group keeps in memory. Whichever limit is reached first counts, this or <see cref="LogCacheSize"/>.
+    /// Once all groups together keep as much, they drop the entries that are applied and that no follower waits for.
     /// Default: 32 MiB.
     /// </summary>
     public long LogCacheBytes { get; init; } = 32L * 1024 * 1024;

@@ -46,6 +46,45 @@ public sealed class GroupIsolationTests
         Assert.InRange(peak, 9 * Mebibyte, 11 * Mebibyte);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Entries_that_no_member_waits_for_take_32_MiB_in_all_groups(bool isOneDown)
+    {
+        TestCluster cluster = LedByOne(machines: 10);
+        if (isOneDown)
+            cluster.Nodes[2].Kill();
+        cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
+        long[] peaks = [0, 0];
+
+        for (int round = 0; round < 100; round++)
+        {
+            WriteToAll(cluster);
+            peaks = [.. peaks.Select((peak, node) => Math.Max(peak, cluster.Nodes[node].Running!.Status.MemoryBytes))];
+        }
+
+        Assert.All(peaks, peak => Assert.InRange(peak, 30 * Mebibyte, 36 * Mebibyte));
+    }
+
+    [Fact]
+    public void Large_caches_keep_the_entries_that_a_slow_follower_waits_for()
+    {
+        TestCluster cluster = LedByOne(machines: 10);
+        (TestNode leader, TestNode slow) = (cluster.Leader, cluster.Nodes[2]);
+        WriteToAll(cluster);
+        leader.Store.FailsOnRead = true;
+        slow.Actors.Hold(static name => name == "storage");
+
+        for (int round = 0; round < 100; round++)
+            WriteToAll(cluster);
+        slow.Actors.Release();
+        cluster.RunUntil(() => cluster.Machines.All(machine => slow.Group(machine.Name)!.Applied == leader.Group(machine.Name)!.Applied));
+        cluster.RunFor(TestCluster.Raft.HeartbeatIntervalMs);
+
+        Assert.Equal(0, leader.Store.FailedReads);
+        Assert.InRange(leader.Running!.Status.MemoryBytes, 0, 32 * Mebibyte);
+    }
+
     [Fact]
     public void Full_caches_keep_the_entries_that_are_still_to_be_applied()
     {
@@ -128,6 +167,19 @@ public sealed class GroupIsolationTests
         cluster.Leader.Administer(AdministrationAction.TakeSnapshot, group: machine);
         cluster.RunUntil(() => cluster.Leader.Group(machine)!.FirstIndex > 5);
     }
+
+    private static void WriteToAll(TestCluster cluster)
+    {
+        TestCall[] calls = [.. cluster.Machines.Select(machine => cluster.Leader.Command(Large, machine: machine.Name))];
+        cluster.RunUntil(() => calls.All(call => call is { IsComplete: true, Status: ReplyStatus.Ok }));
+        cluster.RunFor(TestCluster.Raft.TickMs);
+    }
+
+    private static TestCluster LedByOne(int machines) => Started(3, machines, node =>
+    {
+        node.Heap.LimitBytes = 1024 * Mebibyte;
+        node.Options = node.Options with { Raft = node.Options.Raft with { MayCampaign = node.Name == "n1" } };
+    });
 
     private static TestCluster Started(int nodes, int machines, Action<TestNode> configure)
     {
