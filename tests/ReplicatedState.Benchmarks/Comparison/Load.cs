@@ -14,9 +14,12 @@ internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpa
     private static readonly int Writers = Setting("WRITERS", 0);
     private static readonly bool ReadsAtFollower = Setting("FOLLOWER", 0) != 0;
 
+    /// <summary>The typed client divides the keys among so many instances of the machine.</summary>
+    public static int Instances { get; } = Setting("INSTANCES", 1);
+
     /// <summary>Larger values have fewer keys, so that the state keeps its size.</summary>
     public static string[] Keys { get; } =
-        [.. Enumerable.Range(0, Math.Clamp(10_000 * 256 / Value.Length, 1, 10_000)).Select(i => $"key-{i:D12}")];
+        [.. Enumerable.Range(0, Math.Clamp(10_000 * 256 / Value.Length, Instances, 10_000)).Select(i => $"key-{i:D12}")];
 
     public static Load None { get; } = new(0, default, default, default);
 
@@ -32,6 +35,8 @@ internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpa
         one.Servers + other.Servers,
         one.Generator + other.Generator,
         one.Beside + other.Beside);
+
+    public static int InstanceOf(string key) => Instances == 1 ? 0 : int.Parse(key.AsSpan(4), CultureInfo.InvariantCulture) % Instances;
 
     public static async Task<Load> MeasureAsync(Cluster cluster, Step step, TimeSpan duration)
     {

@@ -6,21 +6,23 @@ namespace ReplicatedState.Benchmarks.Comparison;
 internal sealed class TypedNode : UnaryNode
 {
     private readonly ReplicatedStateClient _connection;
-    private readonly KeyValuesClient _kv;
+    private readonly KeyValuesClient[] _instances;
 
     public TypedNode(int kvPort, int peerPort)
         : base(INode.Channel(kvPort))
     {
         _connection = new ReplicatedStateClient(new ReplicatedStateClientOptions { Endpoints = { $"127.0.0.1:{peerPort}" } });
-        _kv = new KeyValuesClient(_connection.Machine());
+        IEnumerable<string> others = Enumerable.Range(0, Load.Instances - 1).Select(static i => $"idle{i}");
+        _instances = [.. others.Prepend("kv").Select(name => new KeyValuesClient(_connection.Machine(name)))];
     }
 
     public override async Task CallAsync(Operation operation, string key, byte[] value)
     {
+        KeyValuesClient kv = _instances[Load.InstanceOf(key)];
         if (operation == Operation.Writes)
-            await _kv.PutAsync(key, value);
+            await kv.PutAsync(key, value);
         else
-            await _kv.GetAsync(key, operation == Operation.Leased ? ReadConsistency.Lease : ReadConsistency.Linearizable);
+            await kv.GetAsync(key, operation == Operation.Leased ? ReadConsistency.Lease : ReadConsistency.Linearizable);
     }
 
     public override void Dispose()

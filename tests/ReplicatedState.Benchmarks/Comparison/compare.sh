@@ -4,6 +4,7 @@
 # ROWS and STEPS choose rows by their beginning and their clients, SECS is how long a system is measured in a row and round,
 # BYTES is the size of a value, PROFILE names .NET systems to profile after the rounds, and TMPDIR is on the measured disk.
 # WRITERS=16 adds clients that write during the rows of reads, and FOLLOWER=1 sends the reads to a follower.
+# INSTANCES=64 gives this project so many machine instances, among which the rows "own" divide their keys.
 # BASELINE names the system that the ratios compare with, instead of dotnext.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
 # direct (journal, with a session in place of the client) and unsynced (tcp, acknowledging before it syncs).
@@ -14,6 +15,7 @@ refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
 [[ ${BYTES:-256} =~ ^[1-9][0-9]{0,5}$ ]] || refuse 'BYTES is a number from 1 to 999999.'
+[[ ${INSTANCES:-1} =~ ^[1-9][0-9]{0,2}$ ]] || refuse 'INSTANCES is a number from 1 to 999.'
 [[ -z ${BASELINE:-} || " $systems " == *" $BASELINE "* ]] || refuse 'BASELINE must be one of SYSTEMS.'
 [ -z "$(ss -Hltn 'sport >= :23700 and sport < :23820')" ] || refuse 'Another process listens on a port from 23700 to 23819. End it first.'
 [ -z "${PROFILE:-}" ] || perf stat -a -e cpu-clock true &>/dev/null || refuse 'PROFILE needs perf (apt-get install linux-perf), and root.'
@@ -40,6 +42,7 @@ run() {
   local peers=$(($3 + 5)) url=http://127.0.0.1 ours=KvNode/bin/Release/net10.0/KvNode.dll
   local place=("$2" "$peers" "$3" 3 "$data/$1$2")
   export CONSENSUS_ADVANCED__ENABLE_LEASED_READS=true
+  [ -z "${INSTANCES:-}" ] || export KV_IDLE_INSTANCES=$((INSTANCES - 1))
   # Lets perf name compiled methods. Every system gets it, so that the ratios stay fair.
   [ -z "${PROFILE:-}" ] || export DOTNET_PerfMapEnabled=3 DOTNET_EnableWriteXorExecute=0 DOTNET_PerfMapShowOptimizationTiers=0
   case $1 in
