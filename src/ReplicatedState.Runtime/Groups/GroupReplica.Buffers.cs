@@ -27,9 +27,10 @@ internal sealed partial class GroupReplica
     }
 
     /// <summary>The last entry that is applied here, and stored by every follower that answers.</summary>
+    /// <remarks>The newest applied one is needed: after a truncation behind it, the core would read it from the store.</remarks>
     private ulong LastUnneededIndex(long nowMs)
     {
-        ulong last = Parts.Machine.Applied;
+        ulong last = Math.Max(1, Parts.Machine.Applied) - 1;
         foreach (Peer peer in _services.Peers.All)
         {
             if (_core.ProgressOf(peer.Id) is { } follower && Parts.Reports.IsAround(peer.Id, nowMs))

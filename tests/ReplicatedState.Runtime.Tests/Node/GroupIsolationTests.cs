@@ -86,6 +86,28 @@ public sealed class GroupIsolationTests
     }
 
     [Fact]
+    public void Large_caches_keep_the_entry_before_those_that_a_new_leader_replaces()
+    {
+        TestCluster cluster = Started(3, machines: 1, node => node.Options = node.Options with
+        {
+            Raft = node.Options.Raft with { LogCacheBytes = 512 }, // less than a slab
+        });
+        TestNode former = cluster.Leader;
+        cluster.Execute(Tally.Add("a", 1));
+        cluster.RunFor(TestCluster.Raft.HeartbeatIntervalMs);
+        cluster.Network.Isolate(former.Address, cluster.Nodes.Select(node => node.Address));
+        ulong applied = former.Group()!.Applied;
+        former.Command(Tally.Add("lost", 1));
+        cluster.RunUntil(() => cluster.Nodes.Any(node => node != former && node.Leads(First)));
+        former.Store.FailsOnRead = true;
+
+        cluster.Network.Heal();
+        cluster.RunUntil(() => former.Store.FailedReads > 0 || former.Group()!.Applied > applied);
+
+        Assert.Equal(0, former.Store.FailedReads);
+    }
+
+    [Fact]
     public void Full_caches_keep_the_entries_that_are_still_to_be_applied()
     {
         TestCluster cluster = Started(1, machines: 1, node => node.Heap.LimitBytes = 20 * Mebibyte);
