@@ -9,11 +9,6 @@ namespace ReplicatedState.Storage.ZoneTree;
 // the work of ZoneTree's own maintainer, and happens only at times that the store chooses.
 public sealed partial class ZoneTreeLogStore
 {
-    /// <summary>Well below an election timeout. The next write waits again.</summary>
-    private const int SlowdownMsMax = 200;
-
-    private const int SlowdownStepMs = 2;
-
     /// <summary>The store is quiet if less than this part of a segment is written between two trims.</summary>
     private const int QuietDivisor = 64;
 
@@ -28,6 +23,7 @@ public sealed partial class ZoneTreeLogStore
     private bool _compactedSinceMerge;
     private long _postponedBytes;
     private Thread? _merge;
+    private WritePace? _pace;
     private volatile PartCutter? _cutter;
     private MergeResult _mergeResult;
 
@@ -81,15 +77,17 @@ public sealed partial class ZoneTreeLogStore
     /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
     private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _parts.Bytes >= _options.SegmentBytes;
 
-    /// <summary>
-    /// A merge may write the remaining entries of the log again, and makes a part for each other log with new ones. It waits until it frees
-    /// as much, or until writes pause.
-    /// </summary>
+    /// <summary>A merge may write the remaining entries of the log again, so it has to free at least as many.</summary>
     private void OnCompacted(GroupLog log)
     {
-        if (log.CompactedEntries < log.LastIndex - log.Base.Index)
-            return;
-        _postponedBytes += (long)(log.CompactedEntries * log.RowBytes);
+        if (log.CompactedEntries >= log.LastIndex - log.Base.Index)
+            RequestMerge(log, log.CompactedEntries);
+    }
+
+    /// <summary>A merge also makes a part for each other log with new entries. It waits until it frees as much, or writes pause.</summary>
+    private void RequestMerge(GroupLog log, ulong freedEntries)
+    {
+        _postponedBytes += (long)(freedEntries * log.RowBytes);
         log.CompactedEntries = 0;
         int newParts = _groups.Values.Count(other => other.HasUnmergedRows && other != log);
         long mergeBytes = _options.FrozenBytesMax;
@@ -116,23 +114,14 @@ public sealed partial class ZoneTreeLogStore
         }
     }
 
-    /// <summary>
-    /// Writes that outrun a merge stay in memory, so they wait at a limit. Its second half is given out as the merge proceeds. So a long
-    /// merge slows writes down, instead of stopping them for seconds.
-    /// </summary>
-    private void WaitForMerge(int slowdownMsMax)
+    /// <summary>Writes that outrun a merge stay in memory. So entries are slowed down, and all writes wait at the limit.</summary>
+    private void WaitForMerge(bool hasEntries)
     {
-        if (_merge is null || _cutter is not { } cutter)
-            return;
         long frozenAhead = _frozenBytes - _mergingBytes;
         if (frozenAhead >= _options.FrozenBytesMax)
-            _merge.Join();
-        for (int waitedMs = 0; waitedMs < slowdownMsMax; waitedMs += SlowdownStepMs)
-        {
-            double share = (4 + (3 * cutter.Progress)) / 8; // the last eighth is for the syncs and deletions behind the last row
-            if (frozenAhead + _segmentBytes <= _options.FrozenBytesMax * share || _merge.Join(SlowdownStepMs))
-                return;
-        }
+            _merge?.Join();
+        else if (hasEntries)
+            _pace?.Wait(frozenAhead + _segmentBytes);
     }
 
     private void BeginMerge(bool freesAll = false)
@@ -140,7 +129,8 @@ public sealed partial class ZoneTreeLogStore
         (_compactedSinceMerge, _postponedBytes) = (false, 0);
         _mergingBytes = _frozenBytes;
         var rows = new LiveRows(_frozenOwnRows, _groups.Values);
-        _cutter = new PartCutter(rows, new MergePlan(rows, _parts.All, _options.FrozenBytesMax, freesAll), _merged, _readBuffers.OnRead);
+        var plan = new MergePlan(rows, _parts.All, _options.FrozenBytesMax, freesAll);
+        PartCutter cutter = _cutter = new PartCutter(rows, plan, _merged, _readBuffers.OnRead);
         foreach (GroupLog log in _groups.Values)
         {
             log.CompactedEntries = 0;
@@ -149,6 +139,7 @@ public sealed partial class ZoneTreeLogStore
 
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
+        _pace = _merge is null ? null : new WritePace(_options.FrozenBytesMax, () => cutter.Progress, _merge.Join);
         if (!_options.MergeOnOwnThread)
         {
             _merge?.Join();
@@ -189,7 +180,7 @@ public sealed partial class ZoneTreeLogStore
             return false;
         // The thread has ended. Join makes all its writes visible to this thread.
         _merge.Join();
-        (_merge, _cutter) = (null, null);
+        (_merge, _cutter, _pace) = (null, null, null);
         _failure.ThrowIfFailed();
         if (_mergeResult is not (MergeResult.SUCCESS or MergeResult.NOTHING_TO_MERGE))
             throw new StorageFailedException(

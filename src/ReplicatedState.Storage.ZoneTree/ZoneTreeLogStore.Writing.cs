@@ -64,11 +64,11 @@ public sealed partial class ZoneTreeLogStore
     {
         Invariant.Holds(
             snapshot.Index > log.Base.Index || log.LastIndex == log.Base.Index, "a snapshot that replaces the log is above the log's base");
+        RequestMerge(log, log.CompactedEntries + log.LastIndex - log.Base.Index);
         if (log.LastIndex > snapshot.Index)
             Truncate(log, snapshot.Index + 1);
         MoveBase(log, snapshot.Position, snapshot);
         log.LastIndex = snapshot.Index;
-        _compactedSinceMerge = true;
     }
 
     private void MoveBase(GroupLog log, LogPosition newBase, SnapshotMeta snapshot)

@@ -53,7 +53,7 @@ public sealed partial class ZoneTreeLogStore : ILogStore
         ThrowIfUnusable();
         try
         {
-            WaitForMerge(operation.Entries.Count > 0 ? SlowdownMsMax : 0); // a vote takes hardly any memory
+            WaitForMerge(hasEntries: operation.Entries.Count > 0);
             GroupLog log = FindOrAdd(group);
             if (operation.HardState is { } hardState)
                 WriteHardState(log, hardState);

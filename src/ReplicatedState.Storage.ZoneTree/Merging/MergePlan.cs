@@ -29,8 +29,7 @@ internal sealed class MergePlan
         _rows = rows;
         _usable = [.. stored.Where(part => IsUsable(part, freesAll))];
         _usable.ForEach(part => _usableByRows.TryAdd((StartOf(part), EndOf(part)), part));
-        double rowBytes = Math.Max(1, rows.Logs.Sum(static log => (double)log.Bytes * log.RowBytes) / Math.Max(1, rows.Bytes));
-        _budget = new PartBudget(mergeBytes, rowBytes);
+        _budget = PartBudget.For(rows, mergeBytes);
         long allBytes = Math.Max(rows.Bytes, _usable.Sum(BytesOf));
         Cut(Math.Max(_budget.FullBytesMin, allBytes / _budget.FullPartsMax) + 1);
         while (!FitsBudget(allBytes))
@@ -106,7 +105,8 @@ internal sealed class MergePlan
             LiveRows.Log log = _rows.LogOf(part.LastKey);
             long rewrittenUpTo = kept.TryPeek(out StoredPart next) ? Math.Min(StartOf(next), log.End) : log.End;
             long following = (rewrittenUpTo - EndOf(part)) * log.RowBytes;
-            if (Math.Max(BytesOf(part), following) >= _fullBytes || BytesOf(part) > 2 * following)
+            long fullBytes = Math.Max(_fullBytes, (_budget with { RowBytes = log.RowBytes }).FullBytesMin);
+            if (Math.Max(BytesOf(part), following) >= fullBytes || BytesOf(part) > 2 * following)
                 kept.Push(part);
         }
 

@@ -32,6 +32,25 @@ internal readonly record struct PartBudget(long MergeBytes, double RowBytes)
 
     private long AllowedByBlocks => Math.Clamp(MergeBytes / BlockBytesMin, 4 * FewParts, ManyParts);
 
+    /// <summary>
+    /// The budget for some logs. Those with the largest rows don't count while their few outer rows fit into memory, so that a little log
+    /// of large commands doesn't take the parts of all others.
+    /// </summary>
+    public static PartBudget For(LiveRows rows, long mergeBytes)
+    {
+        (double outerBytes, long countedBytes, double weightedBytes) = (0, rows.Bytes, 0);
+        foreach (LiveRows.Log log in rows.Logs.OrderByDescending(static log => log.RowBytes))
+        {
+            outerBytes += Math.Min(log.Bytes, 2 * log.RowBytes) * (1 + (2.0 * log.Bytes / mergeBytes));
+            if (weightedBytes == 0 && outerBytes <= mergeBytes / 2 && 2 * (countedBytes - log.Bytes) > rows.Bytes)
+                countedBytes -= log.Bytes;
+            else
+                weightedBytes += (double)log.Bytes * log.RowBytes;
+        }
+
+        return new PartBudget(mergeBytes, Math.Max(1, weightedBytes / Math.Max(1, countedBytes)));
+    }
+
     /// <summary>Creating and syncing the files of a part takes about as long as writing this much.</summary>
     public static long PartBytesMin(long mergeBytes) => (mergeBytes / 128) + 1;
 

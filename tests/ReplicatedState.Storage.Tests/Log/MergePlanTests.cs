@@ -61,15 +61,20 @@ public sealed class MergePlanTests
         Assert.InRange(Run(merges: 10, [_logs[1000]], Small), 0.01, 1);
     }
 
-    [Fact]
-    public void A_few_large_entries_do_not_make_a_merge_rewrite_the_logs_of_small_ones()
+    [Theory]
+    [InlineData(7, 4, 4 << 20)]
+    [InlineData(64, 4, 4 << 20)]
+    [InlineData(64, 300, 1 << 20)]
+    public void Some_large_entries_do_not_make_merges_rewrite_the_logs_of_small_ones(int log, int entries, int rowBytes)
     {
-        AddLogs(64);
-        Run(merges: 40, _logs, Small);
+        AddLogs(65);
+        Run(merges: 40, _logs[..64], Small);
 
-        Append(_logs[7], entries: 4, rowBytes: 4 << 20);
-
-        Assert.InRange(Run(merges: 3, _logs, Small), 0.5, 2);
+        for (int quarter = 0; quarter < 4; quarter++)
+        {
+            Append(_logs[log], entries / 4, rowBytes);
+            Assert.InRange(Run(merges: 1, _logs[..64], Small), 0.5, 4);
+        }
     }
 
     [Theory]

@@ -53,15 +53,21 @@ public sealed class ZoneTreeManyLogsTests : IDisposable
         Assert.InRange(Counted.OpenMax, SegmentFiles.OpenFilesMax, SegmentFiles.OpenFilesMax + 2);
     }
 
-    [Fact]
-    public void A_compaction_causes_no_merge_until_it_frees_as_much_as_the_other_logs_would_take()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Snapshots_cause_no_merge_until_it_frees_as_much_as_the_other_logs_would_take(bool areInstalled)
     {
         Write(PerMerge * 3 / 4);
 
         // The new parts of 39 other logs count as 39/64 of a merge, and each compaction frees 3/160.
         int compactions = Groups.TakeWhile(group =>
         {
-            Compact(group);
+            if (areInstalled)
+                _store.Write(group, Install(Snapshot(_last + 1, 1)));
+            else
+                Compact(group);
+            _store.Maintain();
             return Counted.MergedBytes == 0;
         }).Count();
 
