@@ -19,7 +19,7 @@ internal sealed class Maintenance(NodeContext node, SlabPool slabs, StorageWorke
     {
         // A store looks for work after writes, and a node without space has none.
         if (space.IsLow)
-            storage.MaintainSoon();
+            storage.FreeSpaceSoon();
         if (nowMs - _trimmedMs >= MemoryBudget.TrimIntervalMs)
             Trim(nowMs);
         long interval = node.Options.Advanced.MaintenanceIntervalMs;

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ReplicatedState.Runtime.Storage;
 using ZoneTree;
 using ZoneTree.Core;
 using ZoneTree.Options;
@@ -72,6 +73,9 @@ public sealed partial class ZoneTreeLogStore
         return _merge is not null || IsMergeDue || IsCleanUpDue;
     }
 
+    /// <inheritdoc/>
+    void ILogStore.OnSpaceLow() => _compactedSinceMerge |= _postponedBytes > 0;
+
     private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _isQuiet || _frozenBytes >= _options.FrozenBytesMax);
 
     /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
@@ -109,7 +113,7 @@ public sealed partial class ZoneTreeLogStore
         _frozenOwnRows = 0;
         foreach (GroupLog log in _groups.Values)
         {
-            log.FrozenThrough = log.LastIndex;
+            log.OnFrozen();
             _frozenOwnRows += log.OwnRows;
         }
     }
@@ -139,7 +143,7 @@ public sealed partial class ZoneTreeLogStore
 
         _mergeResult = MergeResult.FAILURE;
         _merge = _tree.Maintenance.StartMergeOperation();
-        _pace = _merge is null ? null : new WritePace(_options.FrozenBytesMax, () => cutter.Progress, _merge.Join);
+        _pace = _merge is null ? null : new WritePace(_options.FrozenBytesMax, () => cutter.Progress, _merge.Join, TimeProvider.System);
         if (!_options.MergeOnOwnThread)
         {
             _merge?.Join();

@@ -80,6 +80,8 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
 
     public bool Maintain() => Inner.Maintain();
 
+    public void OnSpaceLow() => Inner.OnSpaceLow();
+
     public bool TrimMemory()
     {
         if (!_hadLargeWrite && _buffer.Bytes.Length > BufferBytesMin)

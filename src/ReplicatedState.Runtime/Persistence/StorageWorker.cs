@@ -45,6 +45,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private bool _maintaining;
     private bool _isMaintenanceDue;
     private bool _isTrimDue;
+    private bool _isSpaceLow;
 
     public StorageWorker(NodeContext node, ILogStore store, PeerSender sender, AdmissionLimit admission, NodeMetrics metrics)
     {
@@ -99,6 +100,13 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         Wake();
     }
 
+    /// <summary>Lets the store free disk space. Any thread.</summary>
+    public void FreeSpaceSoon()
+    {
+        Volatile.Write(ref _isSpaceLow, true);
+        MaintainSoon();
+    }
+
     /// <summary>Lets the store free memory. Any thread.</summary>
     public void TrimSoon()
     {
@@ -118,6 +126,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         {
             ReadOnlySpan<StorageMail> waiting = _mailbox.Drain();
             _maintaining |= TakeFlag(ref _isMaintenanceDue);
+            if (TakeFlag(ref _isSpaceLow))
+                _store.OnSpaceLow();
             _maintaining |= TakeFlag(ref _isTrimDue) && _store.TrimMemory();
             if (waiting.IsEmpty)
                 return MaintainWhileIdle();

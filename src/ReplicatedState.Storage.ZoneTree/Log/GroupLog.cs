@@ -11,6 +11,7 @@ internal sealed class GroupLog(GroupId group, int slot)
     // A position consists of two words. With a single reference, readers always get a matching pair.
     private volatile StrongPosition _base = new(default);
     private ulong _lastIndex;
+    private int _lastRowBytes;
     private (int Bytes, ulong LastIndex) _largeRows;
 
     public GroupId Group => group;
@@ -39,7 +40,10 @@ internal sealed class GroupLog(GroupId group, int slot)
     public ulong CompactedEntries { get; set; }
 
     /// <summary>The last index when the newest segment was frozen. A merge sees the log as it was then.</summary>
-    public ulong FrozenThrough { get; set; }
+    public ulong FrozenThrough { get; private set; }
+
+    /// <summary>The size of the entry that was appended last by then.</summary>
+    public int LastFrozenRowBytes { get; private set; }
 
     /// <summary>Whether entries were appended that no merge has begun with.</summary>
     public bool HasUnmergedRows { get; set; }
@@ -58,8 +62,10 @@ internal sealed class GroupLog(GroupId group, int slot)
         RowBytes += (rowBytes - RowBytes) / (index - Base.Index);
         if (rowBytes > 2 * PartBudget.BlockBytesMin)
             _largeRows = (Math.Max(LargeRowBytes, rowBytes), index);
-        LastIndex = index;
+        (LastIndex, _lastRowBytes) = (index, rowBytes);
     }
+
+    public void OnFrozen() => (FrozenThrough, LastFrozenRowBytes) = (LastIndex, _lastRowBytes);
 
     private sealed class StrongPosition(LogPosition value)
     {

@@ -15,7 +15,8 @@ internal sealed class LiveRows
             while (_bySlot.Count < log.Slot)
                 _bySlot.Add(new Log(Count, Count, FirstIndex: 0, RowBytes: 0, Bytes));
             long rows = Math.Max(0, (long)log.FrozenThrough - (long)log.Base.Index);
-            _bySlot.Add(new Log(Count, Count + rows, (long)log.Base.Index + 1, (long)log.RowBytes, Bytes, log.HasUnmergedRows));
+            _bySlot.Add(new Log(
+                Count, Count + rows, (long)log.Base.Index + 1, (long)log.RowBytes, Bytes, log.HasUnmergedRows, log.LastFrozenRowBytes));
             LargeRowBytes = Math.Max(LargeRowBytes, log.LargeRowBytes);
         }
     }
@@ -63,7 +64,8 @@ internal sealed class LiveRows
     }
 
     /// <summary>The rows of one slot: from number <paramref name="Start"/> up to, but without, <paramref name="End"/>.</summary>
-    public readonly record struct Log(long Start, long End, long FirstIndex, long RowBytes, long BytesBefore, bool IsWritten = false)
+    public readonly record struct Log(
+        long Start, long End, long FirstIndex, long RowBytes, long BytesBefore, bool IsWritten = false, int LastRowBytes = 0)
     {
         public long Bytes => (End - Start) * RowBytes;
     }

@@ -54,11 +54,15 @@ internal sealed class MergePlan
         if (Math.Max(_parts.Count, 2 * written.Count(bytes => bytes >= SmallBytes)) > _budget.PartsMax)
             return false;
 
-        // Each merge rewrites the short ones, which many parts make slower. Kept parts show the large rows that a log's average hides.
+        // Each merge rewrites the short ones, which many parts make slower.
         long shortBytes = written.Where(bytes => bytes < Math.Max(2 * SmallBytes, _budget.LongLogBytesMin)).Sum();
-        long outerBytes = _parts.Sum(static part => 2 * part.Kept?.Bytes / part.Kept?.Rows ?? 0);
-        return _parts.Count <= PartBudget.FewParts || (shortBytes <= allBytes / 4 && outerBytes <= _budget.MergeBytes);
+        return _parts.Count <= PartBudget.FewParts || (shortBytes <= allBytes / 4 && _parts.Sum(OuterBytesOf) <= _budget.MergeBytes);
     }
+
+    /// <summary>The large rows that a log's average hides. Of a new part, only a row that ends its log is known.</summary>
+    private long OuterBytesOf(Part part) => part.Kept is { } kept
+        ? Math.Max(kept.OuterBytes, 2 * kept.Bytes / kept.Rows)
+        : _rows.LogsBetween(part.End - 1, part.End).Sum(log => log.End == part.End ? log.LastRowBytes : 0L);
 
     private long StartOf(StoredPart part) => _rows.CountBefore(part.FirstKey);
 

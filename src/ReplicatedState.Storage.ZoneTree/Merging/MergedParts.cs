@@ -27,11 +27,16 @@ internal sealed class MergedParts(DiskFileStreamProvider files)
         (long[] firstKeys, long[] lastKeys) = (merged.GetFirstKeysOfEveryPart(), merged.GetLastKeysOfEveryPart());
         var all = new StoredPart[firstKeys.Length];
         var byId = new Dictionary<long, StoredPart>(all.Length);
-        for (int i = 0; i < all.Length; i++)
+        long start = 0;
+        for (int i = 0; i < all.Length; start += all[i++].Rows)
         {
             IDiskSegment<long, byte[]> part = merged.GetPart(i);
             if (!_byId.TryGetValue(part.SegmentId, out all[i]))
-                all[i] = new StoredPart(firstKeys[i], lastKeys[i], part.Length, files.BytesOf(FilesOf(part)));
+            {
+                long outerBytes = (long)merged.GetValue(start).Length + merged.GetValue(start + part.Length - 1).Length;
+                all[i] = new StoredPart(firstKeys[i], lastKeys[i], part.Length, files.BytesOf(FilesOf(part)), outerBytes);
+            }
+
             byId[part.SegmentId] = all[i];
         }
 

@@ -7,7 +7,8 @@ namespace ReplicatedState.Storage.ZoneTree;
 /// <param name="aheadBytesMax">The memory for rows that are written during the merge.</param>
 /// <param name="progress">The share of its rows that the merge has written.</param>
 /// <param name="waitForEnd">Waits for at most some milliseconds, and tells whether the merge has ended.</param>
-internal sealed class WritePace(long aheadBytesMax, Func<double> progress, Func<int, bool> waitForEnd)
+/// <param name="time">Times the waits, which take eight times as long as asked for on Windows.</param>
+internal sealed class WritePace(long aheadBytesMax, Func<double> progress, Func<int, bool> waitForEnd, TimeProvider time)
 {
     /// <summary>Well below an election timeout.</summary>
     public const int WaitMsMax = 200;
@@ -21,7 +22,7 @@ internal sealed class WritePace(long aheadBytesMax, Func<double> progress, Func<
     /// <summary>Called before entries are written, with the bytes that wait for the next merge.</summary>
     public void Wait(long aheadBytes)
     {
-        for (int waitedMs = 0; waitedMs < WaitMsMax; waitedMs += StepMs)
+        for (long began = time.GetTimestamp(); time.GetElapsedTime(began).TotalMilliseconds < WaitMsMax;)
         {
             if (aheadBytes <= AllowedBytes || waitForEnd(StepMs))
                 return;

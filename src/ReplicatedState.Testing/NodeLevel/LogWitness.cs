@@ -101,6 +101,8 @@ internal sealed class LogWitness
 
         public bool TrimMemory() => store.TrimMemory();
 
+        public void OnSpaceLow() => store.OnSpaceLow();
+
         public void Dispose() => store.Dispose();
     }
 }

@@ -20,6 +20,18 @@ public sealed class LowSpaceCompactionTests
         cluster.RunUntil(() => node.Group()!.SnapshotIndex > 200 && node.Group()!.FirstIndex > 200);
     }
 
+    [Fact]
+    public void The_store_is_told_of_a_nearly_full_disk()
+    {
+        TestCluster cluster = SmallDisks.Formed(1, TestCluster.Raft);
+        cluster.RunFor(5000);
+        Assert.False(cluster.Leader.Store.KnowsOfLowSpace);
+
+        cluster.Leader.Space.Free = 999;
+
+        cluster.RunUntil(() => cluster.Leader.Store.KnowsOfLowSpace);
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(3)]

@@ -77,6 +77,20 @@ public sealed class MergePlanTests
         }
     }
 
+    [Fact]
+    public void Logs_that_end_with_a_large_entry_get_no_more_parts_than_memory_can_hold()
+    {
+        AddLogs(300);
+        Run(merges: 22, _logs, 600);
+
+        foreach (GroupLog[] finished in _logs.Chunk(50))
+        {
+            Array.ForEach(finished, static log => Append(log, entries: 1, rowBytes: 1 << 20));
+            Merge();
+            Assert.InRange(_stored.Sum(static part => part.OuterBytes), 0, MergeBytes);
+        }
+    }
+
     [Theory]
     [InlineData(1000, 64 << 10, 4 << 20, 512 << 10)]
     [InlineData(40, 4 << 20, 4 << 20, 2 << 20)]
@@ -103,7 +117,8 @@ public sealed class MergePlanTests
         // The average of the sizes needs each entry only where it changes.
         for (; entries > 0 && (int)log.RowBytes != rowBytes; entries--)
             log.OnAppended(log.LastIndex + 1, rowBytes);
-        log.FrozenThrough = log.LastIndex += (ulong)entries;
+        log.LastIndex += (ulong)entries;
+        log.OnFrozen();
         log.HasUnmergedRows = true;
     }
 
@@ -138,7 +153,9 @@ public sealed class MergePlanTests
         foreach ((long end, StoredPart? kept) in plan.Parts)
         {
             (long first, long last) = (KeyOf(start), KeyOf(end - 1));
-            _stored.Add(kept ?? new StoredPart(first, last, end - start, rows.BytesBefore(last + 1) - rows.BytesBefore(first)));
+            LiveRows.Log log = rows.LogOf(last);
+            long bytes = rows.BytesBefore(last + 1) - rows.BytesBefore(first);
+            _stored.Add(kept ?? new StoredPart(first, last, end - start, bytes, log.RowBytes + (end == log.End ? log.LastRowBytes : 0)));
             written += kept is null ? _stored[^1].Bytes : 0;
             start = end;
         }

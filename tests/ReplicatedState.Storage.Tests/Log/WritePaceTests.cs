@@ -48,5 +48,21 @@ public sealed class WritePaceTests
         Assert.Equal(50, _nowMs);
     }
 
-    private WritePace Paced(int mergeMs) => new(AheadBytesMax, () => (double)_nowMs / mergeMs, ms => (_nowMs += ms) >= mergeMs);
+    [Fact]
+    public void A_coarse_timer_does_not_lengthen_a_wait()
+    {
+        Paced(mergeMs: int.MaxValue, timerMs: 16).Wait(AheadBytesMax - 1);
+
+        Assert.InRange(_nowMs, WritePace.WaitMsMax, WritePace.WaitMsMax + 16);
+    }
+
+    private WritePace Paced(int mergeMs, int timerMs = 1) =>
+        new(AheadBytesMax, () => (double)_nowMs / mergeMs, ms => (_nowMs += Math.Max(ms, timerMs)) >= mergeMs, new Time(this));
+
+    private sealed class Time(WritePaceTests test) : TimeProvider
+    {
+        public override long TimestampFrequency => 1000;
+
+        public override long GetTimestamp() => test._nowMs;
+    }
 }

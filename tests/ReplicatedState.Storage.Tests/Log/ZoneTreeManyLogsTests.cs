@@ -74,8 +74,10 @@ public sealed class ZoneTreeManyLogsTests : IDisposable
         Assert.InRange(compactions, 30, 35);
     }
 
-    [Fact]
-    public void A_postponed_merge_frees_the_disk_once_writes_have_paused()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_postponed_merge_frees_the_disk_once_writes_have_paused_or_space_is_low(bool isSpaceLow)
     {
         Write(PerMerge * 2);
         _store.Dispose();
@@ -85,7 +87,10 @@ public sealed class ZoneTreeManyLogsTests : IDisposable
         long before = StoredBytes();
         Assert.False(_store.Maintain() || _store.TrimMemory());
 
-        Assert.True(_store.TrimMemory());
+        if (isSpaceLow)
+            ((ILogStore)_store).OnSpaceLow();
+        else
+            Assert.True(_store.TrimMemory());
         _store.Maintain();
 
         Assert.InRange(before - StoredBytes(), PerMerge * EntryBytes, long.MaxValue);

@@ -39,9 +39,10 @@ public sealed class ZoneTreeMergeTests : IDisposable
     {
         var log = new GroupLog(Group, slot: 1);
         for (ulong index = 1; index <= 1097; index++)
-            log.OnAppended(log.FrozenThrough = index, EntryBytes);
+            log.OnAppended(index, EntryBytes);
+        log.OnFrozen();
         var rows = new LiveRows(ownRows: 3, [log]);
-        var kept = new StoredPart(LogKey.Entry(1, 1), LogKey.Entry(1, 1000), Rows: 1000, Bytes: 1000 * EntryBytes);
+        var kept = new StoredPart(LogKey.Entry(1, 1), LogKey.Entry(1, 1000), Rows: 1000, Bytes: 1000 * EntryBytes, OuterBytes: 0);
         var cutter = new PartCutter(rows, new MergePlan(rows, [kept], mergeBytes: 1 << 20, freesAll: false), new(), static _ => { });
 
         for (ulong index = 1001; index <= 1025; index++)

@@ -68,4 +68,11 @@ public interface ILogStore : IDisposable
     /// has to follow. A store that keeps little in memory needn't implement it.
     /// </summary>
     bool TrimMemory() => false;
+
+    /// <summary>
+    /// Called before <see cref="Maintain"/> while the disk is nearly full. A store that postpones freeing compacted entries stops that.
+    /// </summary>
+    void OnSpaceLow()
+    {
+    }
 }

@@ -34,6 +34,8 @@ internal sealed class KeptLogStore : ILogStore
 
     public long Trims { get; private set; }
 
+    public bool KnowsOfLowSpace { get; private set; }
+
     /// <summary>Called before each write.</summary>
     public Action? Writing { get; set; }
 
@@ -103,6 +105,8 @@ internal sealed class KeptLogStore : ILogStore
         Maintenances++;
         return false;
     }
+
+    public void OnSpaceLow() => KnowsOfLowSpace = true;
 
     public bool TrimMemory()
     {
