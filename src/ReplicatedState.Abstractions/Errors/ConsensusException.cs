@@ -15,4 +15,7 @@ public abstract class ConsensusException : Exception
 
     /// <summary>True if it is not known whether the command was executed.</summary>
     public virtual bool IsAmbiguous => false;
+
+    /// <summary>An exception for another caller. One that many callers throw collects all their stack traces, in quadratic time.</summary>
+    internal ConsensusException Copy() => (ConsensusException)MemberwiseClone();
 }

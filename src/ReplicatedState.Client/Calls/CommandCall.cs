@@ -13,6 +13,8 @@ namespace ReplicatedState.Client.Calls;
 /// </remarks>
 internal sealed class CommandCall : PooledCall<CommandCall>
 {
+    private static readonly TimeSpan LastAttemptMax = TimeSpan.FromMilliseconds(250);
+
     private SessionSlot _slot;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
@@ -60,6 +62,10 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
     {
+        // If the call's time ended during one more attempt, the caller wouldn't learn that the command wasn't executed.
+        if (LacksRoom && !MayHaveExecuted && Remaining < Min(Lifetime / 20, LastAttemptMax))
+            throw Expire();
+
         // A command with a slot never waits for a turn, because those that have one may wait for it.
         if (!_hasTurn && _slot.IsEmpty && _key.IsEmpty && !(_hasTurn = Route.Turns.TryTake(1)))
             return TakeTurnAsync(cancellationToken);

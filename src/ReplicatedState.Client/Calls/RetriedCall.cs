@@ -94,7 +94,7 @@ internal abstract partial class RetriedCall
 
     public static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
-    protected static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
+    public static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 
     /// <summary>Makes one attempt and evaluates its reply.</summary>
     /// <exception cref="OperationCanceledException">The caller cancelled the call, or its lifetime is over.</exception>

@@ -77,11 +77,8 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Ta
 
     /// <summary>Waits for one opening, if no session has room. Others may take its slots first, or a move may void it.</summary>
     /// <remarks>Of several awaiters of one task, all but the first continue on the thread pool. A simulation can't allow that.</remarks>
-    public Task WaitForOpeningAsync(CancellationToken cancellationToken) => Opening().ContinueWith(
-        static opening => opening.GetAwaiter().GetResult(),
-        cancellationToken,
-        TaskContinuationOptions.ExecuteSynchronously,
-        TaskScheduler.Default);
+    public Task WaitForOpeningAsync(CancellationToken cancellationToken) =>
+        Opening().ContinueWith(ThrowIfFailed, cancellationToken, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
 
     /// <summary>Returns the slot of a call that has ended, with the size of its result if it has got one.</summary>
     public void Return(SessionSlot slot, int? resultBytes = null)
@@ -158,6 +155,13 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Ta
             _sessions.Clear();
             _isOpeningAbandoned = true;
         }
+    }
+
+    private static void ThrowIfFailed(Task opening)
+    {
+        if (opening.Exception?.InnerException is ConsensusException shared)
+            throw shared.Copy();
+        opening.GetAwaiter().GetResult();
     }
 
     /// <summary>Closes the sessions that a burst has left, because their last results take room that all clients share.</summary>

@@ -97,6 +97,21 @@ public sealed class SessionPoolTests
         }
     }
 
+    [Fact]
+    public async Task Each_command_that_waits_for_a_failed_opening_gets_an_exception_of_its_own()
+    {
+        var opening = new TaskCompletionSource<ulong>();
+        var pool = new SessionPool(() => opening.Task, CloseAsync, _time);
+        Task[] commands = [.. Enumerable.Range(0, 3).Select(_ => pool.TakeAsync(CancellationToken.None).AsTask())];
+
+        opening.SetException(new NotLeaderException("Node b leads.", "b", "b:1"));
+
+        NotLeaderException[] errors =
+            await Task.WhenAll(commands.Select(static taken => Assert.ThrowsAsync<NotLeaderException>(() => taken)));
+        Assert.Distinct(errors, ReferenceEqualityComparer.Instance);
+        Assert.All(errors, static error => Assert.Equal(("Node b leads.", "b:1"), (error.Message, error.LeaderAddress)));
+    }
+
     /// <summary>The cluster never answers.</summary>
     private Task CloseAsync(ClientSession session)
     {
