@@ -74,10 +74,10 @@ internal sealed partial class CallStream
         _sweep.Change(SweepInterval + _time.GetElapsedTime(soon, _sweepAt), Timeout.InfiniteTimeSpan);
     }
 
-    /// <summary>Tells the node to drop a query or a watch. No call waits for the reply, which is a refusal on older nodes.</summary>
+    /// <summary>Tells the node to drop a call that still waits. No call waits for the reply, which is a refusal on older nodes.</summary>
     private bool TryWithdraw(PendingReply pending)
     {
-        if (pending.Kind is not (ClientCallKind.Query or ClientCallKind.Watch) || _retired)
+        if (pending.Kind is not (ClientCallKind.Command or ClientCallKind.Query or ClientCallKind.Watch) || _retired)
             return false;
         Append(new ClientRequest { Kind = (ClientCallKind)ClientProtocol.CancelKind, Cursor = pending.Id });
         return true;

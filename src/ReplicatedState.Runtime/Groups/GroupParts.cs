@@ -84,6 +84,7 @@ internal sealed class GroupParts
             services.Memory,
             new CommandLimit(node, services.Handshake.Heard),
             Payloads,
+            new CommandQueue(node, Core, Apply.Cost, Completions),
             waiters,
             Completions,
             Telemetry);

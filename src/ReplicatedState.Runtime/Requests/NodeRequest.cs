@@ -79,7 +79,7 @@ public abstract class NodeRequest
     /// </summary>
     public abstract void Complete(in NodeReply reply);
 
-    /// <summary>Whether the caller has cancelled the call or has left, so that a query needn't run. Any thread.</summary>
+    /// <summary>Whether the caller has cancelled the call or has left, so that it needn't run. Any thread.</summary>
     internal virtual bool IsAbandoned => false;
 
     /// <summary>Whether the read is about this node's own replica, so that the leader can't answer it instead.</summary>

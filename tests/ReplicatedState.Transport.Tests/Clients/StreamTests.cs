@@ -242,21 +242,31 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
         }
     }
 
-    [Fact]
-    public async Task The_node_learns_which_query_was_cancelled_and_when_the_client_has_left()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_node_learns_which_call_was_cancelled_and_when_the_client_has_left(bool isCommand)
     {
-        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        var node = new ScriptedNode(static (node, request) =>
+        {
+            if (request.Kind is RequestKind.OpenSession or RequestKind.CloseSession)
+                ScriptedNode.Answer(request, body: [], index: 1);
+            else
+                node.Kept.Enqueue(request);
+        });
         await using NodeHost host = await StartAsync(node);
         await using ReplicatedStateClient client = ClientOf(host);
         using var cancel = new CancellationTokenSource();
         Task wanted = client.Machine().QueryAsync(Call.Of("wanted"), ReadConsistency.Local, default).AsTask();
         await Wait.UntilAsync(() => node.Kept.Count == 1, "the first call arrived");
-        Task cancelled = client.Machine().QueryAsync(Call.Of("cancelled"), ReadConsistency.Local, cancel.Token).AsTask();
+        Task cancelled = isCommand
+            ? client.Machine().CommandAsync(Call.Of("cancelled"), cancel.Token).AsTask()
+            : client.Machine().QueryAsync(Call.Of("cancelled"), ReadConsistency.Local, cancel.Token).AsTask();
         await Wait.UntilAsync(() => node.Kept.Count == 2, "the second call arrived");
 
         await cancel.CancelAsync();
         await Wait.UntilAsync(() => node.Kept.Last().IsAbandoned, "the cancellation arrived");
-        Assert.Equal([false, true], node.Kept.Select(static query => query.IsAbandoned));
+        Assert.Equal([false, true], node.Kept.Select(static call => call.IsAbandoned));
 
         await client.DisposeAsync();
         await Wait.UntilAsync(() => node.Kept.First().IsAbandoned, "the stream has ended");

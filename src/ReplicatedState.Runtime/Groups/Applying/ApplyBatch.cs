@@ -51,6 +51,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
 
+    /// <summary>The time that the entries took.</summary>
+    public long ApplyUs { get; private set; }
+
     /// <summary>The longest time that a stretch of entries took.</summary>
     public long LongestStretchUs { get; private set; }
 
@@ -164,7 +167,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         _bodies?.Dispose();
         _bodies = null;
         _count = _readBatch = _readQuery = AnsweredCount = 0;
-        LongestStretchUs = LongestQueryUs = 0;
+        ApplyUs = LongestStretchUs = LongestQueryUs = 0;
         _applied = default;
     }
 
@@ -203,6 +206,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         {
             _applied.Add(_entries[_applied.Count]);
             long now = clock.MonotonicUs;
+            ApplyUs = now - began;
             LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);
             if (_applied.Count % ApplyLoop.StretchEntries == 0)
                 stretchBegan = now;

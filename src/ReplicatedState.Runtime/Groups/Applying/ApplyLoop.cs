@@ -34,6 +34,7 @@ internal sealed class ApplyLoop : IApplyObserver
     private readonly Entry[] _window = new Entry[StretchEntries];
     private ApplyPace _pace;
     private ApplyPace _queryPace;
+    private long _lentAtUs;
 
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
@@ -64,6 +65,9 @@ internal sealed class ApplyLoop : IApplyObserver
 
     /// <summary>True if the last applied entry orders a hash of the state, before which nothing is applied. A hint elsewhere.</summary>
     public bool AwaitsStateHash { get; set; }
+
+    /// <summary>How long the machine needs for an entry.</summary>
+    public ApplyCost Cost { get; } = new();
 
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
@@ -96,6 +100,9 @@ internal sealed class ApplyLoop : IApplyObserver
         long now = _node.Clock.MonotonicUs;
         _pace.Count(_batch.Applied.Count + _batch.AnsweredCount, Math.Max(_batch.LongestStretchUs, _batch.LongestQueryUs), now);
         _queryPace.Count(_batch.AnsweredCount, _batch.LongestQueryUs, now);
+
+        // Queries and hand-overs count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
+        Cost.Count(_batch.Applied.Count, Math.Min(now - _lentAtUs, 2 * _batch.ApplyUs));
         _batch.Report(_waiters);
         foreach (HeldAnswer held in _batch.Held)
         {
@@ -196,7 +203,8 @@ internal sealed class ApplyLoop : IApplyObserver
         long longest = 0;
         bool mayMigrate = false;
         long began = _node.Clock.MonotonicUs;
-        for (long now = began; run.Count < SliceEntriesMax && HasMore && !mayMigrate && now - began < SliceUsMax;)
+        long now = began;
+        while (run.Count < SliceEntriesMax && HasMore && !mayMigrate && now - began < SliceUsMax)
         {
             int wanted = (int)Math.Min(StretchEntries, Through - _machine.Applied);
             int count = _log.Read(_machine.Applied + 1, _window.AsSpan(0, wanted), long.MaxValue);
@@ -214,6 +222,7 @@ internal sealed class ApplyLoop : IApplyObserver
 
         Array.Clear(_window);
         _pace.Count(run.Count, longest, began);
+        Cost.Count(run.Count, now - began);
         if (run.Count > 0)
             OnApplied(run);
         return (longest <= ApplyPace.StretchUsMax && !mayMigrate) || !HasMore;
@@ -291,6 +300,7 @@ internal sealed class ApplyLoop : IApplyObserver
         if (!_batch.HasWork)
             return;
         HandOvers++;
+        _lentAtUs = _node.Clock.MonotonicUs;
         _batch.Machine = _machine.Lend();
         _loans.GiveWithMachine(_batch);
     }

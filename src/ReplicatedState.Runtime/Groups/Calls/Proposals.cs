@@ -23,6 +23,7 @@ internal sealed class Proposals(
     MemoryBudget memory,
     CommandLimit limit,
     PayloadWriter payloads,
+    CommandQueue queue,
     ProposalWaiters waiters,
     Completions completions,
     EntryTelemetry telemetry)
@@ -62,10 +63,13 @@ internal sealed class Proposals(
     public void Propose()
     {
         ProposeOwn();
-        IsPaused = _pause.Holds(_arrived.Count);
-        if (IsPaused || _arrived.Count == 0)
-            return;
         bool leads = core.Role == RaftRole.Leader;
+        bool stays = leads && core.Status.TransferTarget.IsNone;
+        if (!stays)
+            queue.ReleaseAll(_arrived);
+        IsPaused = _pause.Holds(_arrived.Count);
+        if (IsPaused || _arrived.Count + queue.Count == 0)
+            return;
         if (leads && node.IsLeaving)
         {
             // No successor has taken over, and the node may stop before it learns the outcome.
@@ -86,7 +90,9 @@ internal sealed class Proposals(
             return;
         }
 
-        if (leads)
+        if (stays)
+            queue.Exchange(_arrived);
+        if (leads && _arrived.Count > 0)
         {
             RefuseCommandsAhead();
             RefuseLongCommands();
@@ -113,6 +119,7 @@ internal sealed class Proposals(
     /// <summary>Refuses the calls that weren't proposed yet.</summary>
     public void Refuse(ReplyStatus status, string why)
     {
+        queue.ReleaseAll(_arrived);
         foreach (NodeRequest request in _arrived)
             completions.Refuse(request, status, why);
         _arrived.Clear();
@@ -123,6 +130,7 @@ internal sealed class Proposals(
     {
         if (_arrived.Capacity > BurstEnd.KeptItems)
             _arrived.TrimExcess();
+        queue.TrimExcess();
         waiters.TrimExcess();
     }
 
@@ -149,6 +157,7 @@ internal sealed class Proposals(
             completions.Refuse(late, ReplyStatus.DeadlineExceeded, "The deadline passed while leadership was being handed over.");
         }
 
+        queue.RefuseLate();
         waiters.ExpireAt(nowMs);
         if (nowMs < _unknownAtMs)
             return;

@@ -113,6 +113,20 @@ internal sealed class TestCluster
         }
     }
 
+    /// <summary>Checks the condition after each turn. For turns that take time, during which the actors never become idle.</summary>
+    public void StepUntil(Func<bool> condition)
+    {
+        long until = Clock.NowUs + 20_000_000;
+        while (!condition())
+        {
+            if (Clock.NowUs > until)
+                Assert.Fail($"The condition didn't come true. {Describe()}");
+            Network.RunDue();
+            if (!Scheduler.RunOne())
+                Clock.AdvanceTo(Clock.NowUs + 100);
+        }
+    }
+
     public void RunFor(long ms)
     {
         long until = Clock.NowUs + (ms * 1000);
