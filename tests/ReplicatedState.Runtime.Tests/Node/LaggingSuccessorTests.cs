@@ -48,6 +48,25 @@ public sealed class LaggingSuccessorTests
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_stopping_leader_chooses_the_voter_that_lags_least_if_all_lag(int worst)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads())];
+        foreach (TestNode follower in (TestNode[])[followers[worst], followers[1 - worst]])
+        {
+            Delay(cluster, follower);
+            cluster.RunFor(1000);
+        }
+
+        cluster.Leader.Running!.Stop(static () => { });
+        cluster.RunUntil(() => followers.Any(static node => node.Leads()));
+
+        Assert.True(followers[1 - worst].Leads());
+    }
+
+    [Theory]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

@@ -27,8 +27,10 @@ internal sealed class ApplyLag(long graceMs)
     public bool KeepsUp(RaftId member) => HasApplied(member, _expected);
 
     /// <summary>Whether a member is known to have applied an index.</summary>
-    public bool HasApplied(RaftId member, ulong index) =>
-        _claimed.TryGetValue(member, out var claim) && Math.Max(claim.Last, claim.Before) >= index;
+    public bool HasApplied(RaftId member, ulong index) => _claimed.ContainsKey(member) && AppliedBy(member) >= index;
+
+    /// <summary>The index that a member is known to have applied; 0 if it hasn't answered.</summary>
+    public ulong AppliedBy(RaftId member) => _claimed.TryGetValue(member, out var claim) ? Math.Max(claim.Last, claim.Before) : 0;
 
     /// <summary>Whether a member is known to lag.</summary>
     public bool Lags(RaftId member) => _claimed.ContainsKey(member) && !KeepsUp(member);

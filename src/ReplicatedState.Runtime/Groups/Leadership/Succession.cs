@@ -81,7 +81,8 @@ internal sealed class Succession(
     /// Transfers leadership to the closest voter. False if this node doesn't lead (any more), or there is no other voter.
     /// </summary>
     public bool HandOver(string reason) => core.Role == RaftRole.Leader
-        && Note(StepDownToServing(core.Clock.MonotonicMs) || StepDown(IsUndrained) || core.StepDown(Stays), reason);
+        && Note(
+            StepDownToServing(core.Clock.MonotonicMs) || StepDownToLeastBehind() || StepDown(IsUndrained) || core.StepDown(Stays), reason);
 
     /// <summary>Transfers leadership for a removal. Writes wait each time, so a voter that can't serve is tried ever more rarely.</summary>
     public void HandOverForRemoval(long nowMs)
@@ -204,6 +205,15 @@ internal sealed class Succession(
     private bool StepDownToServing(long nowMs) =>
         StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter))
         || StepDown(voter => IsFit(voter, mustTakeEntries: false, nowMs) && !IsUndrained(voter) && !_graveLag.Lags(voter));
+
+    private bool StepDownToLeastBehind()
+    {
+        RaftId best = core.Status.Configuration.Voters
+            .Where(voter => voter != node.Identity.RaftId && Stays(voter) && IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs))
+            .DefaultIfEmpty(RaftId.None)
+            .MaxBy(_graveLag.AppliedBy);
+        return _graveLag.Lags(best) && core.StepDown(voter => voter == best);
+    }
 
     private bool StepDown(Predicate<RaftId> canLead) =>
         core.StepDown(voter => Stays(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
