@@ -107,6 +107,7 @@ internal sealed class StatusMetrics(
             PerGroup(g => g.Activity.ErrorRate));
         Gauge("requests.pending", "{call}", "Calls under way on this node, watches included", OfNode(n => n.PendingRequests));
         Gauge("proposals.pending", "{call}", "Calls whose entries are appended and not applied", PerGroup(g => g.PendingProposals));
+        Gauge("commands.queued", "{command}", "On the leader: commands that wait outside the log", PerGroup(g => g.QueuedCommands));
         Gauge("sessions", "{session}", "Open client sessions", PerGroup(g => g.Sessions));
         Gauge("idempotency_keys", "{key}", "Idempotency keys whose replies are kept", PerGroup(g => g.IdempotencyKeys));
         Gauge("timers", "{timer}", "Scheduled commands that haven't fired", PerGroup(g => g.Timers));

@@ -73,6 +73,7 @@ internal sealed class GroupParts
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
+        var queue = new CommandQueue(node, Core, Apply.Cost, Completions);
         Proposals = new Proposals(
             node,
             group,
@@ -84,7 +85,7 @@ internal sealed class GroupParts
             services.Memory,
             new CommandLimit(node, services.Handshake.Heard),
             Payloads,
-            new CommandQueue(node, Core, Apply.Cost, Completions),
+            queue,
             waiters,
             Completions,
             Telemetry);
@@ -174,6 +175,7 @@ internal sealed class GroupParts
             Time,
             statistics,
             Elections,
+            queue,
             waiters,
             backlog,
             Quiescence);

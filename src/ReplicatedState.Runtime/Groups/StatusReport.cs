@@ -25,6 +25,7 @@ internal sealed class StatusReport(
     LogTime time,
     CallStatistics calls,
     ElectionCount elections,
+    CommandQueue queue,
     ProposalWaiters waiters,
     SnapshotBacklog backlog,
     Quiescence quiescence)
@@ -86,6 +87,7 @@ internal sealed class StatusReport(
             IdempotencyKeys = position.Counts.Keys,
             Timers = position.Counts.Timers,
             PendingProposals = waiters.Count,
+            QueuedCommands = queue.Count,
             StateBytes = backlog.SnapshotBytes,
             ClockSkewMs = time.SkewOf(node.Identity.RaftId),
         };

@@ -142,6 +142,9 @@ public sealed record GroupStatus(
     /// <summary>Calls whose entries this node has appended and not applied yet.</summary>
     public int PendingProposals { get; init; }
 
+    /// <summary>Commands that wait outside this leader's log, because its machine has enough to apply.</summary>
+    public int QueuedCommands { get; init; }
+
     /// <summary>The size of the encoded state at the newest snapshot; 0 if there is none.</summary>
     public long StateBytes { get; init; }
 

@@ -86,6 +86,19 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void The_status_shows_the_queue()
+    {
+        TestCluster cluster = SlowCluster(1);
+        TestCall[] calls = Burst(cluster, 1000);
+
+        cluster.StepUntil(() => calls[500].IsComplete);
+        Assert.InRange(cluster.Leader.Group()!.QueuedCommands, 400, 600);
+
+        cluster.RunFor(1000);
+        Assert.Equal(0, cluster.Leader.Group()!.QueuedCommands);
+    }
+
+    [Fact]
     public void A_command_that_is_cancelled_in_the_queue_is_not_executed()
     {
         TestCluster cluster = SlowCluster(1);
@@ -173,6 +186,29 @@ public sealed partial class SlowMachineTests
         });
 
         Assert.InRange(queries.Count, 2, 5000 / BacklogMax);
+    }
+
+    [Fact]
+    public void Commands_do_not_wait_for_a_flood_of_slow_queries()
+    {
+        TestCluster cluster = SlowCluster(1);
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "query" ? 5000 : 0));
+        TotalOfB(cluster);
+        List<TestCall> queries = [];
+        cluster.Leader.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        for (int i = 0; i < 500; i++)
+        {
+            queries.Add(cluster.Leader.Query(Tally.TotalOf("b"), ReadConsistency.Local));
+            cluster.RunFor(1);
+        }
+
+        TestCall command = cluster.Leader.Command(Tally.Add("b", 1));
+        cluster.RunFor(1);
+        cluster.Leader.Actors.Release();
+        cluster.StepUntil(() => command.IsComplete);
+        Assert.InRange(queries.Count(static query => query.IsComplete), 1, 30);
+
+        cluster.StepUntil(() => queries.TrueForAll(static query => query is { IsComplete: true, Status: ReplyStatus.Ok }));
     }
 
     private static long NowMs(TestCluster cluster) => cluster.Clock.NowUs / 1000;

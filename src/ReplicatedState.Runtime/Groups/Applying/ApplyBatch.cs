@@ -51,6 +51,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
 
+    /// <summary>The time that the queries took.</summary>
+    public long QueriesUs { get; private set; }
+
     /// <summary>The time that the entries took.</summary>
     public long ApplyUs { get; private set; }
 
@@ -85,7 +88,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <inheritdoc/>
     public override void Run()
     {
-        long queriesUs = AnswerQueries();
+        QueriesUs = AnswerQueries();
         if (_count == 0)
             return;
         GatedMachine machine = Machine!;
@@ -94,7 +97,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             try
             {
                 machine.TryBarQueries(Timeout.Infinite);
-                ApplySlice(machine.Machine, Math.Max(SliceUsMax, queriesUs));
+                ApplySlice(machine.Machine, Math.Max(SliceUsMax, QueriesUs));
             }
             finally
             {
@@ -167,7 +170,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         _bodies?.Dispose();
         _bodies = null;
         _count = _readBatch = _readQuery = AnsweredCount = 0;
-        ApplyUs = LongestStretchUs = LongestQueryUs = 0;
+        QueriesUs = ApplyUs = LongestStretchUs = LongestQueryUs = 0;
         _applied = default;
     }
 

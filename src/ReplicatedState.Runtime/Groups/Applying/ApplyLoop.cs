@@ -10,10 +10,13 @@ namespace ReplicatedState.Runtime.Groups;
 /// Applies committed entries and answers the queries that wait for them, in small slices, so that heartbeats and other groups never wait
 /// long for one machine. If the machine is slow, the apply worker does both.
 /// </summary>
-internal sealed class ApplyLoop : IApplyObserver
+internal sealed partial class ApplyLoop : IApplyObserver
 {
     /// <summary>The time of a machine's calls is measured in stretches of at most this many entries.</summary>
     public const int StretchEntries = 16;
+
+    /// <summary>The worker gets about so much time of queries at once. Commands would otherwise wait for all queries of a flood.</summary>
+    private const long LentQueriesUs = 20_000;
 
     private const int SliceEntriesMax = 64;
     private const long SliceUsMax = 200;
@@ -32,6 +35,7 @@ internal sealed class ApplyLoop : IApplyObserver
     private readonly SnapshotBacklog _backlog;
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
+    private readonly CallCost _queryCost = new();
     private ApplyPace _pace;
     private ApplyPace _queryPace;
     private long _lentAtUs;
@@ -67,7 +71,7 @@ internal sealed class ApplyLoop : IApplyObserver
     public bool AwaitsStateHash { get; set; }
 
     /// <summary>How long the machine needs for an entry.</summary>
-    public ApplyCost Cost { get; } = new();
+    public CallCost Cost { get; } = new();
 
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
@@ -103,6 +107,7 @@ internal sealed class ApplyLoop : IApplyObserver
 
         // Queries and hand-overs count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
         Cost.Count(_batch.Applied.Count, Math.Min(now - _lentAtUs, 2 * _batch.ApplyUs));
+        _queryCost.Count(_batch.AnsweredCount, _batch.QueriesUs);
         _batch.Report(_waiters);
         foreach (HeldAnswer held in _batch.Held)
         {
@@ -239,61 +244,12 @@ internal sealed class ApplyLoop : IApplyObserver
             _view.Replace(((SystemMachine)_machine.Machine!.Machine).State);
     }
 
-    private bool TryAnswerReady()
-    {
-        long now = _node.Clock.MonotonicUs;
-        long until = now + SliceUsMax;
-        while (_reads.TakeReady(_machine.Applied) is { } batch)
-        {
-            int answered = AnswerUntil(until, batch, ref now, out bool isVoid);
-            if (answered == batch.Queries.Count)
-            {
-                _reads.Recycle(batch);
-                continue;
-            }
-
-            batch.Queries.RemoveRange(0, answered);
-            if (isVoid)
-            {
-                _reads.AskAgain(batch);
-                continue;
-            }
-
-            _batch.Reads.Add(batch);
-            return false;
-        }
-
-        return true;
-    }
-
-    /// <summary>
-    /// Answers the batch's queries until the time is up or the lease that confirmed them is void. Returns how many were answered.
-    /// </summary>
-    private int AnswerUntil(long until, ReadBatch batch, ref long now, out bool isVoid)
-    {
-        isVoid = false;
-        int answered = 0;
-        while (answered < batch.Queries.Count && now < until)
-        {
-            long began = now;
-            if (!batch.IsByLease)
-                _queries.Answer(batch.Queries[answered]);
-            else if (isVoid = !_queries.TryAnswerByLease(batch.Queries[answered], batch.Confirmed!.Value))
-                break;
-            answered++;
-            now = _node.Clock.MonotonicUs;
-            CountQueries(1, now - began, now);
-        }
-
-        return answered;
-    }
-
     /// <summary>
     /// Has the worker apply the next committed entries and answer the queries that are ready. Does nothing if there are none.
     /// </summary>
     private void LendBatch()
     {
-        _reads.TakeAllReady(_machine.Applied, _batch.Reads);
+        _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(LentQueriesUs), _batch.Reads);
         // The shard checks the lease again before it sends these replies, and that has to wait until the machine is back.
         if (HasMore && !_batch.Reads.Exists(static reads => reads.IsByLease))
             _batch.Load(_log, _machine.Applied + 1, Through, wantsReplies: _waiters.Count > 0);

@@ -10,7 +10,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// An entry is executed even if its caller has given up, and later commands, linearizable queries and leaders wait for it. Under a lasting
 /// overload, the machine would work only for such callers. A command that waits here can still be refused as not executed.
 /// </remarks>
-internal sealed class CommandQueue(NodeContext node, RaftCore core, ApplyCost cost, Completions completions)
+internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cost, Completions completions)
 {
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
@@ -30,7 +30,7 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, ApplyCost co
     public int Count => _waiting.Count;
 
     /// <summary>Half an election timeout is far more than a commit takes, so the machine doesn't run out of entries.</summary>
-    private long BacklogMax => Math.Max(BacklogMin, (long)(node.Options.Raft.ElectionTimeoutMinMs * 500.0 / Math.Max(1, cost.EntryUs)));
+    private long BacklogMax => Math.Max(BacklogMin, cost.CallsWithin(node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
 
@@ -131,7 +131,7 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, ApplyCost co
     }
 
     private bool IsLate(NodeRequest command, long ahead) =>
-        core.Clock.MonotonicMs + (WaitMargin * (ahead + 1) * cost.EntryUs / 1000) >= command.DeadlineMs;
+        core.Clock.MonotonicMs + (WaitMargin * (ahead + 1) * cost.AverageUs / 1000) >= command.DeadlineMs;
 
     /// <summary>Callers give up before their deadlines. The oldest commands would be cancelled just after entering the log.</summary>
     private void RefuseCancelled(NodeRequest command)

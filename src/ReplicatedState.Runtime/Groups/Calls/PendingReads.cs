@@ -155,14 +155,15 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
         return null;
     }
 
-    /// <summary>Takes all that <see cref="TakeReady"/> would, in one pass.</summary>
-    public void TakeAllReady(ulong applied, List<ReadBatch> into)
+    /// <summary>Takes what <see cref="TakeReady(ulong)"/> would, in one pass, until the batches have a number of queries.</summary>
+    public void TakeReady(ulong applied, long queries, List<ReadBatch> into)
     {
         int kept = 0;
         for (int i = 0; i < _asked.Count; i++)
         {
             ReadBatch batch = _asked[i];
-            ReadBatch? ready = batch.IsReady(applied) ? TakePartOf(batch, applied) ?? batch : null;
+            ReadBatch? ready = queries > 0 && batch.IsReady(applied) ? TakePartOf(batch, applied) ?? batch : null;
+            queries -= ready?.Queries.Count ?? 0;
             if (ready is not null)
                 into.Add(ready);
             if (ready != batch)
