@@ -194,21 +194,39 @@ public sealed partial class SlowMachineTests
         TestCluster cluster = SlowCluster(1);
         HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "query" ? 5000 : 0));
         TotalOfB(cluster);
-        List<TestCall> queries = [];
-        cluster.Leader.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
-        for (int i = 0; i < 500; i++)
-        {
-            queries.Add(cluster.Leader.Query(Tally.TotalOf("b"), ReadConsistency.Local));
-            cluster.RunFor(1);
-        }
+        List<TestCall> queries = QueriesOfManyTurns(cluster);
 
         TestCall command = cluster.Leader.Command(Tally.Add("b", 1));
-        cluster.RunFor(1);
-        cluster.Leader.Actors.Release();
         cluster.StepUntil(() => command.IsComplete);
         Assert.InRange(queries.Count(static query => query.IsComplete), 1, 30);
 
         cluster.StepUntil(() => queries.TrueForAll(static query => query is { IsComplete: true, Status: ReplyStatus.Ok }));
+    }
+
+    [Fact]
+    public void Queries_get_as_much_time_as_the_very_slow_commands_between_them()
+    {
+        TestCluster cluster = SlowCluster(1);
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 200_000 : 5000));
+        Run(cluster.Leader, cluster, commands: 600);
+        TotalOfB(cluster);
+        TestCall[] commands = Burst(cluster, 100);
+        List<TestCall> queries = QueriesOfManyTurns(cluster);
+
+        cluster.StepUntil(() => queries.TrueForAll(static query => query.IsComplete));
+
+        Assert.InRange(commands.Count(static command => command.IsComplete), 4, 20);
+    }
+
+    /// <summary>Sends 500 queries, while the worker is held.</summary>
+    private static List<TestCall> QueriesOfManyTurns(TestCluster cluster)
+    {
+        List<TestCall> queries = [];
+        cluster.Leader.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        for (; queries.Count < 500; cluster.RunFor(1))
+            queries.Add(cluster.Leader.Query(Tally.TotalOf("b"), ReadConsistency.Local));
+        cluster.Leader.Actors.Release();
+        return queries;
     }
 
     private static long NowMs(TestCluster cluster) => cluster.Clock.NowUs / 1000;

@@ -249,7 +249,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// </summary>
     private void LendBatch()
     {
-        _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(LentQueriesUs), _batch.Reads);
+        long queriesUs = Math.Max(LentQueriesUs, (long)Cost.AverageUs); // each batch applies an entry, however long that takes
+        _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(queriesUs), _batch.Reads);
+
         // The shard checks the lease again before it sends these replies, and that has to wait until the machine is back.
         if (HasMore && !_batch.Reads.Exists(static reads => reads.IsByLease))
             _batch.Load(_log, _machine.Applied + 1, Through, wantsReplies: _waiters.Count > 0);

@@ -31,7 +31,7 @@ internal sealed partial class PendingReads
                 completions.Refuse(
                     query,
                     ReplyStatus.DeadlineExceeded,
-                    batch.IsOfSessions
+                    batch.IsOfSessions && query.Consistency.Token.Index > applied
                         ? $"The deadline passed before this node had applied what the session has seen: {query.Consistency.Token.Index}; "
                             + $"it has applied {applied}."
                         : batch.IsReady(applied)

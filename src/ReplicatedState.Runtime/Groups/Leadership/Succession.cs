@@ -206,10 +206,12 @@ internal sealed class Succession(
         StepDown(voter => IsFit(voter, mustTakeEntries: true, nowMs) && !_graveLag.Lags(voter))
         || StepDown(voter => IsFit(voter, mustTakeEntries: false, nowMs) && !IsUndrained(voter) && !_graveLag.Lags(voter));
 
+    /// <summary>Calls wait while a successor gets the log, so it must have at least what this node has applied.</summary>
     private bool StepDownToLeastBehind()
     {
         RaftId best = core.Status.Configuration.Voters
-            .Where(voter => voter != node.Identity.RaftId && Stays(voter) && IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs))
+            .Where(voter => voter != node.Identity.RaftId && core.ProgressOf(voter)?.Match >= core.Status.Applied)
+            .Where(voter => Stays(voter) && IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs))
             .DefaultIfEmpty(RaftId.None)
             .MaxBy(_graveLag.AppliedBy);
         return _graveLag.Lags(best) && core.StepDown(voter => voter == best);
