@@ -6,19 +6,20 @@ namespace ReplicatedState.Benchmarks;
 internal sealed class Outcomes
 {
     public const string Header =
-        "| until | offered/s | succeeded/s | not executed/s | unknown/s | slowest query, ms | ready |\n|--:|--:|--:|--:|--:|--:|--:|";
+        "| until | offered/s | succeeded/s | not executed/s | unknown/s | bystander, ms | ready | MiB |\n"
+        + "|--:|--:|--:|--:|--:|--:|--:|--:|";
 
     private readonly Lock _gate = new();
     private long _succeeded;
     private long _refused;
     private long _unknown;
-    private long _queryMs;
+    private long _probeMs;
 
-    public async Task CountCommandAsync(Task command)
+    public async Task CountAsync(Task call)
     {
         try
         {
-            await command;
+            await call;
             Interlocked.Increment(ref _succeeded);
         }
         catch (ConsensusException failure)
@@ -31,22 +32,22 @@ internal sealed class Outcomes
         }
     }
 
-    /// <summary>A query that fails counts with the time until then.</summary>
-    public async Task TimeQueryAsync(Func<Task> query)
+    /// <summary>Times a bystander's call. One that fails counts with the time until then.</summary>
+    public async Task TimeProbeAsync(Func<Task> probe)
     {
         long began = Stopwatch.GetTimestamp();
-        await query().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await probe().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (_gate)
-            _queryMs = Math.Max(_queryMs, (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds);
+            _probeMs = Math.Max(_probeMs, (long)Stopwatch.GetElapsedTime(began).TotalMilliseconds);
     }
 
     /// <summary>Returns the row, and starts the next one.</summary>
-    public string NextRow(int untilSeconds, int seconds, int offered, int readyNodes)
+    public string NextRow(int untilSeconds, int seconds, int offered, int readyNodes, long largestNodeMiB)
     {
         lock (_gate)
         {
             return $"| {untilSeconds} s | {offered} | {Take(ref _succeeded) / seconds} | {Take(ref _refused) / seconds} "
-                + $"| {Take(ref _unknown) / seconds} | {Take(ref _queryMs)} | {readyNodes} |";
+                + $"| {Take(ref _unknown) / seconds} | {Take(ref _probeMs)} | {readyNodes} | {largestNodeMiB} |";
         }
     }
 

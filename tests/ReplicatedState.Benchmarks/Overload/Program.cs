@@ -2,29 +2,36 @@ using System.Diagnostics;
 using ReplicatedState.Benchmarks;
 using ReplicatedState.Client;
 
-// Offers a slow machine more commands than it can apply, whether or not earlier ones have ended, and then fewer again.
-// Options: --ms (the time of a command), --rate (commands a second in the overload), --seconds (its length),
-// --cancel-ms (when callers cancel their commands), --port (the first of three).
+// Offers a cluster more calls than it can serve, whether or not earlier ones have ended, and then fewer again. Options:
+//   --ms         the time of a call in the machine      --rate       calls a second in the overload
+//   --bytes      the size of a command                  --seconds    the length of the overload
+//   --link-mb    MB a second to each follower           --cancel-ms  when callers cancel their calls
+//   --queries    true: the calls are queries            --sudden     true: outside the overload, they are quick commands
+//   --port       the first of six
 const int RowSeconds = 10;
 IConfiguration options = new ConfigurationBuilder().AddCommandLine(args).Build();
 int port = options.GetValue("port", 17_400);
 if (options.GetValue<int?>("node") is { } ownIndex)
 {
-    await SlowNode.RunAsync(ownIndex, port, options["data"]!);
+    await SlowNode.RunAsync(ownIndex, port, options["data"]!, options.GetValue<double?>("link-mb"));
     return;
 }
 
-int commandMs = options.GetValue("ms", 2);
-int rate = options.GetValue("rate", 3000 / commandMs);
+int callMs = options.GetValue("ms", 2);
+int rate = options.GetValue("rate", 3000 / Math.Max(1, callMs));
 int cancelMs = options.GetValue("cancel-ms", Timeout.Infinite);
 int rows = options.GetValue("seconds", 60) / RowSeconds;
-int calmRate = Math.Max(1, 300 / commandMs);
+byte[] ballast = new byte[options.GetValue("bytes", 0)];
+Random.Shared.NextBytes(ballast);
+(bool areQueries, bool isSudden) = (options.GetValue("queries", false), options.GetValue("sudden", false));
+int calmRate = Math.Max(1, rate / 10);
 string[] addresses = SlowNode.Addresses(port);
 DirectoryInfo data = Directory.CreateTempSubdirectory("overload");
-SlowNode[] nodes = [.. Enumerable.Range(0, addresses.Length).Select(index => SlowNode.Start(index, port, data.FullName))];
-ReplicatedStateClient[] clusters = [.. Enumerable.Range(0, 4).Select(_ => Connect())];
+SlowNode[] nodes = [.. Enumerable.Range(0, addresses.Length).Select(index => SlowNode.Start(index, data.FullName, args))];
+ReplicatedStateClient[] clusters = [.. Enumerable.Range(0, 5).Select(_ => Connect())];
 SlowWorkClient[] clients = [.. clusters.Select(static cluster => new SlowWorkClient(cluster.Machine()))];
-await Task.WhenAll(clients.Select(static client => client.WorkAsync(0).AsTask()));
+await Task.WhenAll(clients.Select(static client => client.TouchAsync().AsTask()));
+(SlowWorkClient bystander, clients) = (clients[0], clients[1..]);
 
 var outcomes = new Outcomes();
 int seconds = 0;
@@ -33,7 +40,8 @@ foreach (int offered in (int[])[calmRate, .. Enumerable.Repeat(rate, rows), .. E
 {
     await OfferAsync(offered);
     bool[] areReady = await Task.WhenAll(nodes.Select(static node => node.IsReadyAsync()));
-    Console.WriteLine(outcomes.NextRow(seconds += RowSeconds, RowSeconds, offered, areReady.Count(static isReady => isReady)));
+    Console.WriteLine(outcomes.NextRow(
+        seconds += RowSeconds, RowSeconds, offered, areReady.Count(static isReady => isReady), nodes.Max(static node => node.MiB)));
 }
 
 await Task.WhenAll(clusters.Select(static cluster => cluster.DisposeAsync().AsTask()));
@@ -42,20 +50,25 @@ data.Delete(recursive: true);
 
 ReplicatedStateClient Connect() => new(new ReplicatedStateClientOptions { Endpoints = { addresses[0], addresses[1], addresses[2] } });
 
-async Task WorkAsync(SlowWorkClient client)
+async Task CallAsync(SlowWorkClient client, bool isCalm)
 {
     using var patience = new CancellationTokenSource(cancelMs);
-    await client.WorkAsync(commandMs, patience.Token);
+    if (isCalm && isSudden)
+        await client.TouchAsync(patience.Token);
+    else if (areQueries)
+        await client.SearchAsync(callMs, cancellationToken: patience.Token);
+    else
+        await client.WorkAsync(callMs, ballast, patience.Token);
 }
 
 async Task OfferAsync(int perSecond)
 {
     var clock = Stopwatch.StartNew();
-    for (int commands = 0, queries = 0; clock.Elapsed.TotalSeconds < RowSeconds; await Task.Delay(5))
+    for (int calls = 0, probes = 0; clock.Elapsed.TotalSeconds < RowSeconds; await Task.Delay(5))
     {
-        while (commands < perSecond * clock.Elapsed.TotalSeconds)
-            _ = outcomes.CountCommandAsync(WorkAsync(clients[commands++ % clients.Length]));
-        for (; queries < clock.Elapsed.TotalSeconds; queries++)
-            _ = outcomes.TimeQueryAsync(() => clients[0].DoneAsync().AsTask());
+        while (calls < perSecond * clock.Elapsed.TotalSeconds)
+            _ = outcomes.CountAsync(CallAsync(clients[calls++ % clients.Length], isCalm: perSecond == calmRate));
+        for (; probes < clock.Elapsed.TotalSeconds; probes++)
+            _ = outcomes.TimeProbeAsync(() => areQueries ? bystander.TouchAsync().AsTask() : bystander.DoneAsync().AsTask());
     }
 }

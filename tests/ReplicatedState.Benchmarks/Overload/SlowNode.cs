@@ -7,9 +7,18 @@ namespace ReplicatedState.Benchmarks;
 /// <summary>A node in a process of its own, so that the generator's garbage collections don't pause it.</summary>
 internal sealed class SlowNode(Process process) : IAsyncDisposable
 {
-    public static SlowNode Start(int index, int port, string data) => new(Process.Start(
-        new ProcessStartInfo(
-            "dotnet", [typeof(SlowNode).Assembly.Location, $"--node={index}", $"--port={port}", $"--data={data}"])
+    /// <summary>The resident memory.</summary>
+    public long MiB
+    {
+        get
+        {
+            process.Refresh();
+            return process.WorkingSet64 >> 20;
+        }
+    }
+
+    public static SlowNode Start(int index, string data, string[] options) => new(Process.Start(
+        new ProcessStartInfo("dotnet", [typeof(SlowNode).Assembly.Location, $"--node={index}", $"--data={data}", .. options])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -18,8 +27,12 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
     public static string[] Addresses(int port) => [.. Enumerable.Range(port, 3).Select(static each => $"127.0.0.1:{each}")];
 
     /// <summary>Runs the node until its input ends. It answers each line with its readiness.</summary>
-    public static async Task RunAsync(int index, int port, string data)
+    public static async Task RunAsync(int index, int port, string data, double? linkMb)
     {
+        // The first node leads, so only the others get a slow link.
+        int bindPort = port + index;
+        if (index > 0 && linkMb is { } mb)
+            _ = new SlowLink(port + index, bindPort += 3, mb * 1e6).RunAsync();
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.AddConsole(static console => console.LogToStandardErrorThreshold = LogLevel.Trace)
             .SetMinimumLevel(LogLevel.Error)
@@ -28,6 +41,8 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
         builder.AddReplicatedState(consensus =>
         {
             (consensus.NodeId, consensus.BindAddr, consensus.HttpPort) = ($"n{index}", "127.0.0.1", 0);
+            consensus.BindPort = bindPort;
+            (consensus.Election.PriorityElection, consensus.Election.Priority) = (true, index == 0 ? 1 : 0);
             consensus.Storage.Path = Path.Combine(data, $"n{index}");
         }).AddStateMachine<SlowWork>();
         await using WebApplication node = builder.Build();

@@ -1,18 +1,31 @@
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>A machine with slow commands. They sleep, so that three replicas behave as if each had its own core.</summary>
+/// <summary>A machine with slow calls. They sleep, so that three replicas behave as if each had its own core.</summary>
 [ReplicatedStateMachine("slow")]
 public sealed partial class SlowWork
 {
     [State]
     private long _done;
 
-    /// <summary>Takes some time.</summary>
+    /// <summary>Takes some time. The bytes only fill the log.</summary>
     [Command]
-    public void Work(int milliseconds)
+    public void Work(int milliseconds, byte[] ballast)
+    {
+        if (milliseconds > 0)
+            Thread.Sleep(milliseconds);
+        _done++;
+    }
+
+    /// <summary>Takes no time.</summary>
+    [Command]
+    public void Touch() => _done++;
+
+    /// <summary>The number of executed commands, after some time.</summary>
+    [Query]
+    public long Search(int milliseconds)
     {
         Thread.Sleep(milliseconds);
-        _done++;
+        return _done;
     }
 
     /// <summary>The number of executed commands.</summary>
