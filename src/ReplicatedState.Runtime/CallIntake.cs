@@ -83,7 +83,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
         if (!replica.Parts.Completions.TryAdmit(request))
-            Refuse(request, ReplyStatus.Overloaded, TooMany(request.Kind));
+            RefuseTooMany(replica, request);
         else if (replica.Parts.Incoming.TryAnswerAtOnce(request))
             return;
         else if (parts.Admission.TryCharge(request))
@@ -96,8 +96,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
     private void RefuseLarge(GroupReplica replica, NodeRequest request)
     {
         bool stays = request.Kind == RequestKind.Command && replica.LastStatus.Role == RaftRole.Leader && _node.Options.Raft.CheckQuorum;
-        replica.Parts.Completions.Refuse(
-            request, ReplyStatus.Overloaded, "Too many bytes of large calls wait on this node.", stays ? ReplyCodes.LeaderBusy : null);
+        replica.Parts.Completions.Shed(request, "Too many bytes of large calls wait on this node.", stays ? ReplyCodes.LeaderBusy : null);
     }
 
     /// <summary>Refuses commands that can't be decoded or replicated, because they must never enter a log.</summary>
@@ -148,8 +147,13 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         return false;
     }
 
-    private string TooMany(RequestKind kind) =>
-        $"{_node.Options.PendingRequestsMax} {(kind == RequestKind.Watch ? "watches" : "calls")} are under way on this node.";
+    private void RefuseTooMany(GroupReplica replica, NodeRequest request)
+    {
+        string what = request.Kind == RequestKind.Watch ? "watches" : "calls";
+        string why = $"{_node.Options.PendingRequestsMax} {what} are under way on this node.";
+        replica.Parts.Completions.WarnOfOverload(why);
+        Refuse(request, ReplyStatus.Overloaded, why);
+    }
 
     private void RefuseUnknown(NodeRequest request)
     {

@@ -73,7 +73,8 @@ internal sealed class GroupParts
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
-        var queue = new CommandQueue(node, Core, Apply.Cost, Completions);
+        var window = new CommitWindow(node, Core);
+        var queue = new CommandQueue(node, Core, Apply.Cost, window, Completions);
         Proposals = new Proposals(
             node,
             group,
@@ -86,6 +87,7 @@ internal sealed class GroupParts
             new CommandLimit(node, services.Handshake.Heard),
             Payloads,
             queue,
+            window,
             waiters,
             Completions,
             Telemetry);

@@ -215,4 +215,7 @@ internal sealed partial class NodeLog(ILogger logger)
         "Group {Group} ({GroupName}): the heap has no room for the leader's snapshot at {Index} beside the old state. "
             + "The node drops the old state, and answers no queries of the group until it has read the snapshot")]
     public partial void DropsOldState(GroupId group, string groupName, ulong index);
+
+    [LoggerMessage(54, LogLevel.Warning, "Group {GroupName} is overloaded. {Cause} This warning is logged at most once a minute")]
+    public partial void Overloaded(string groupName, string cause);
 }

@@ -12,9 +12,10 @@ namespace ReplicatedState.Runtime.Telemetry;
 /// </remarks>
 internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, string group)
 {
-    private const long FullLogIntervalUs = 60_000_000;
+    private const long LogIntervalUs = 60_000_000;
     private bool _hasWarned;
     private long _nextFullLogUs = long.MinValue;
+    private long _nextOverloadLogUs = long.MinValue;
 
     /// <summary>Starts the span of a call that has arrived, if the call is traced.</summary>
     public void Begin(NodeRequest request)
@@ -45,8 +46,8 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
         // Cancelling is the usual way to end a watch.
         if (request is not { Kind: RequestKind.Watch, IsAbandoned: true })
             Measure(request.Kind, reply.Status, nowUs - request.ArrivedUs);
-        if (reply is { Status: ReplyStatus.Overloaded, Message: ReplicatedReply.HistoryFull })
-            WarnOfFullHistory(request.Kind, nowUs);
+        if (reply is { Status: ReplyStatus.Overloaded, Message: ReplicatedReply.HistoryFull } && IsDue(ref _nextFullLogUs, nowUs))
+            node.Log.HistoryFull(group, request.Kind == RequestKind.OpenSession ? "sessions" : "idempotency keys");
         if (request.Span is not { } span)
             return;
         if (request.CommittedUs is { } committedUs && reply.Index > 0)
@@ -66,6 +67,19 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
     {
         if (Start(name, ActivityKind.Internal, call.Context, call.StartTimeUtc.AddMicroseconds(fromUs)) is { } stage)
             Stop(stage.SetTag("replicatedstate.peer", peer).SetEndTime(call.StartTimeUtc.AddMicroseconds(toUs)));
+    }
+
+    /// <summary>Logs that calls fail because there are too many, at most once a minute.</summary>
+    public void WarnOfOverload(string why)
+    {
+        if (IsDue(ref _nextOverloadLogUs, node.Clock.MonotonicUs))
+            node.Log.Overloaded(group, why);
+    }
+
+    private static bool IsDue(ref long nextLogUs, long nowUs)
+    {
+        long dueUs = Volatile.Read(ref nextLogUs);
+        return nowUs >= dueUs && Interlocked.CompareExchange(ref nextLogUs, nowUs + LogIntervalUs, dueUs) == dueUs;
     }
 
     private static bool IsOperation(RequestKind kind) => kind is RequestKind.Command or RequestKind.Query;
@@ -106,13 +120,6 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
         {
             Activity.Current = current;
         }
-    }
-
-    private void WarnOfFullHistory(RequestKind kind, long nowUs)
-    {
-        long nextUs = Volatile.Read(ref _nextFullLogUs);
-        if (nowUs >= nextUs && Interlocked.CompareExchange(ref _nextFullLogUs, nowUs + FullLogIntervalUs, nextUs) == nextUs)
-            node.Log.HistoryFull(group, kind == RequestKind.OpenSession ? "sessions" : "idempotency keys");
     }
 
     private void Warn(Exception failure)

@@ -34,15 +34,21 @@ public sealed class SharedLaneTests
         const int Commands = 200;
         TestCluster cluster = WithMemberBehind(machines: 6, shards: 1, commands: 5);
         CatchUp(cluster);
+        SendBurst(); // so that the next one enters the log at once
         cluster.RunFor(IdleCluster.IntervalMs);
         long before = cluster.Leader.Transport.Bytes;
         cluster.Network.TransmissionUs = static (lane, _) => lane == Lane.Bulk ? 1_000_000 : 0;
 
-        for (int i = 0; i < Commands; i++)
-            cluster.Leader.Command(Large, machine: TestCluster.Machine);
+        SendBurst();
         cluster.RunFor(500);
 
         Assert.InRange(cluster.Leader.Transport.Bytes - before, 2 * Commands * Large.Length, long.MaxValue);
+
+        void SendBurst()
+        {
+            for (int i = 0; i < Commands; i++)
+                cluster.Leader.Command(Large, machine: TestCluster.Machine);
+        }
     }
 
     private static TestCluster WithMemberBehind(int machines, int shards, int commands)

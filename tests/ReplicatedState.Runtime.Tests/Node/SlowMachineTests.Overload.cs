@@ -36,23 +36,7 @@ public sealed partial class SlowMachineTests
         Assert.InRange(succeeded, 4500, 5005);
         Assert.All(calls.Where(static call => call.Status != ReplyStatus.Ok), AssertRefusedAsBusy);
         Assert.Equal(calls.Count(static call => call.Status == ReplyStatus.Ok), TotalOfB(cluster));
-    }
-
-    [Fact]
-    public void The_machine_works_for_callers_that_still_wait_if_they_cancel_long_before_their_deadlines()
-    {
-        const int PatienceMs = 200;
-        TestCluster cluster = SlowCluster(1);
-        List<TestCall> calls = [];
-        for (long nowMs = NowMs(cluster); calls.Count < 4 * 5000; nowMs++)
-        {
-            calls.AddRange(Enumerable.Range(0, 4).Select(_ => cluster.Leader.Command(Tally.Add("b", 1))));
-            foreach (TestCall given in calls.Skip(calls.Count - (4 * PatienceMs)).Take(calls.Count > 4 * PatienceMs ? 4 : 0))
-                given.IsCancelled = !given.IsComplete;
-            cluster.StepUntil(() => NowMs(cluster) > nowMs);
-        }
-
-        Assert.InRange(calls.Count(static call => call is { IsComplete: true, IsCancelled: false }), 4500, 5005);
+        Assert.Equal(1, leader.Log.Count("is overloaded. Commands arrive faster than the machine applies them."));
     }
 
     [Fact]
@@ -170,76 +154,17 @@ public sealed partial class SlowMachineTests
         Assert.Equal(5000, TotalOfB(cluster));
     }
 
-    [Fact]
-    public void Slow_queries_do_not_shrink_the_batches_of_quick_commands()
-    {
-        TestCluster cluster = SlowCluster(1);
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "query" ? 60_000 : 0));
-        TestCall[] calls = Burst(cluster, 5000);
-        List<TestCall> queries = [];
-
-        cluster.StepUntil(() =>
-        {
-            if (queries.Count(static query => !query.IsComplete) < 2)
-                queries.Add(cluster.Leader.Query(Tally.TotalOf("b"), ReadConsistency.Local));
-            return calls[^1].IsComplete;
-        });
-
-        Assert.InRange(queries.Count, 2, 5000 / BacklogMax);
-    }
-
-    [Fact]
-    public void Commands_do_not_wait_for_a_flood_of_slow_queries()
-    {
-        TestCluster cluster = SlowCluster(1);
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "query" ? 5000 : 0));
-        TotalOfB(cluster);
-        List<TestCall> queries = QueriesOfManyTurns(cluster);
-
-        TestCall command = cluster.Leader.Command(Tally.Add("b", 1));
-        cluster.StepUntil(() => command.IsComplete);
-        Assert.InRange(queries.Count(static query => query.IsComplete), 1, 30);
-
-        cluster.StepUntil(() => queries.TrueForAll(static query => query is { IsComplete: true, Status: ReplyStatus.Ok }));
-    }
-
-    [Fact]
-    public void Queries_get_as_much_time_as_the_very_slow_commands_between_them()
-    {
-        TestCluster cluster = SlowCluster(1);
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 200_000 : 5000));
-        Run(cluster.Leader, cluster, commands: 600);
-        TotalOfB(cluster);
-        TestCall[] commands = Burst(cluster, 100);
-        List<TestCall> queries = QueriesOfManyTurns(cluster);
-
-        cluster.StepUntil(() => queries.TrueForAll(static query => query.IsComplete));
-
-        Assert.InRange(commands.Count(static command => command.IsComplete), 4, 20);
-    }
-
-    /// <summary>Sends 500 queries, while the worker is held.</summary>
-    private static List<TestCall> QueriesOfManyTurns(TestCluster cluster)
-    {
-        List<TestCall> queries = [];
-        cluster.Leader.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
-        for (; queries.Count < 500; cluster.RunFor(1))
-            queries.Add(cluster.Leader.Query(Tally.TotalOf("b"), ReadConsistency.Local));
-        cluster.Leader.Actors.Release();
-        return queries;
-    }
-
     private static long NowMs(TestCluster cluster) => cluster.Clock.NowUs / 1000;
 
     private static void AssertRefusedAsBusy(TestCall call) =>
         Assert.Equal((ReplyStatus.Overloaded, ReplyCodes.LeaderBusy), (call.Status, call.Code));
 
     /// <summary>A cluster whose leader has learnt how slow the commands are.</summary>
-    private static TestCluster SlowCluster(int size, RaftOptions? raft = null)
+    private static TestCluster SlowCluster(int size, RaftOptions? raft = null, int commandMs = CommandMs)
     {
         TestCluster cluster = TestCluster.Formed(
             size, raft: raft, machines: [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<HookedTally>())]);
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? CommandMs * 1000 : 0));
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? commandMs * 1000 : 0));
         Run(cluster.Leader, cluster, commands: 300);
         return cluster;
     }

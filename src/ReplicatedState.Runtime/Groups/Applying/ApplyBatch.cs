@@ -39,6 +39,12 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <summary>Queries to answer before an entry of this batch is applied.</summary>
     public List<ReadBatch> Reads { get; } = [];
 
+    /// <summary>The worker begins no query after this time, and leaves the rest to the shard.</summary>
+    public long QueriesUsMax { get; set; }
+
+    /// <summary>The time that the queries of the previous batch took, if the entries had to wait for them.</summary>
+    public long EarlierQueriesUs { get; set; }
+
     /// <summary>Queries that were run; the shard still has to send their replies.</summary>
     public IReadOnlyList<HeldAnswer> Held => _held;
 
@@ -97,7 +103,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             try
             {
                 machine.TryBarQueries(Timeout.Infinite);
-                ApplySlice(machine.Machine, Math.Max(SliceUsMax, QueriesUs));
+                ApplySlice(machine.Machine, Math.Max(SliceUsMax, EarlierQueriesUs + QueriesUs));
             }
             finally
             {
@@ -141,6 +147,14 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
                     Message = kept.Message,
                 });
         }
+    }
+
+    /// <summary>Gives the batches of queries back, with those that the worker didn't reach.</summary>
+    public void ReturnReads(PendingReads reads)
+    {
+        for (int at = 0; at < Reads.Count; at++)
+            reads.PutBack(Reads[at], answered: at < _readBatch ? Reads[at].Queries.Count : at == _readBatch ? _readQuery : 0);
+        Reads.Clear();
     }
 
     /// <summary>The reply to a query that was run. Valid until the next <see cref="Clear"/>.</summary>
@@ -222,7 +236,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private long AnswerQueries()
     {
         long first = clock.MonotonicUs, began = first;
-        while (NextQuery() is { } query)
+        while (began - first < QueriesUsMax && NextQuery() is { } query)
         {
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
             if (Reads[_readBatch] is not { IsByLease: true } batch)

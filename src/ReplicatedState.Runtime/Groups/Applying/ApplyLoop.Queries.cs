@@ -10,21 +10,17 @@ internal sealed partial class ApplyLoop
         while (_reads.TakeReady(_machine.Applied) is { } batch)
         {
             int answered = AnswerUntil(until, batch, ref now, out bool isVoid);
-            if (answered == batch.Queries.Count)
-            {
-                _reads.Recycle(batch);
-                continue;
-            }
-
-            batch.Queries.RemoveRange(0, answered);
             if (isVoid)
             {
+                batch.Queries.RemoveRange(0, answered);
                 _reads.AskAgain(batch);
                 continue;
             }
 
-            _batch.Reads.Add(batch);
-            return false;
+            bool isTimeUp = answered < batch.Queries.Count;
+            _reads.PutBack(batch, answered);
+            if (isTimeUp)
+                return false;
         }
 
         return true;

@@ -39,6 +39,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private ApplyPace _pace;
     private ApplyPace _queryPace;
     private long _lentAtUs;
+    private bool _areEntriesNext;
 
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
@@ -119,8 +120,8 @@ internal sealed partial class ApplyLoop : IApplyObserver
             _reads.Add(query, ReadMode.Linearizable);
         OnApplied(_batch.Applied);
         AwaitsStateHash |= _batch.Applied.OrdersStateHash;
-        foreach (ReadBatch answered in _batch.Reads)
-            _reads.Recycle(answered);
+        _batch.EarlierQueriesUs = _areEntriesNext ? _batch.QueriesUs : 0;
+        _batch.ReturnReads(_reads);
         _batch.Clear();
     }
 
@@ -249,11 +250,13 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// </summary>
     private void LendBatch()
     {
-        long queriesUs = Math.Max(LentQueriesUs, (long)Cost.AverageUs); // each batch applies an entry, however long that takes
-        _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(queriesUs), _batch.Reads);
+        _batch.QueriesUsMax = Math.Max(LentQueriesUs, (long)Cost.AverageUs); // each batch applies an entry, however long that takes
+        if (!(_areEntriesNext && HasMore))
+            _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(_batch.QueriesUsMax), _batch.Reads);
 
-        // The shard checks the lease again before it sends these replies, and that has to wait until the machine is back.
-        if (HasMore && !_batch.Reads.Exists(static reads => reads.IsByLease))
+        // The shard checks the lease again before it sends these replies, which mustn't wait for entries. So the two take turns.
+        _areEntriesNext = HasMore && _batch.Reads.Exists(static reads => reads.IsByLease);
+        if (HasMore && !_areEntriesNext)
             _batch.Load(_log, _machine.Applied + 1, Through, wantsReplies: _waiters.Count > 0);
         if (!_batch.HasWork)
             return;

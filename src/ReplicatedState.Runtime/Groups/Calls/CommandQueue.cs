@@ -5,26 +5,23 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Keeps commands out of a leader's log while its machine has enough to apply. Owned by the shard.</summary>
+/// <summary>Keeps commands out of a leader's log while it has enough to commit or to apply. Owned by the shard.</summary>
 /// <remarks>
 /// An entry is executed even if its caller has given up, and later commands, linearizable queries and leaders wait for it. Under a lasting
-/// overload, the machine would work only for such callers. A command that waits here can still be refused as not executed.
+/// overload, the group would work only for such callers. A command that waits here can still be refused as not executed.
 /// </remarks>
-internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cost, Completions completions)
+internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cost, CommitWindow window, Completions completions)
 {
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
 
-    /// <summary>A command needs this many times its expected wait, because the machine's speed varies.</summary>
+    /// <summary>A command needs this many times its expected wait, because the speeds vary.</summary>
     private const double WaitMargin = 1.25;
 
-    private const long NewestFirstMs = 1000;
-    private const string Slow = "Commands arrive faster than they are replicated and applied";
-    private const string Late = $"{Slow}, and this one's turn wouldn't come in time.";
     private readonly List<NodeRequest> _waiting = [];
+    private readonly CallerPatience _patience = new();
     private long _bytes;
     private long _waitingSinceMs;
-    private long _newestFirstUntilMs = long.MinValue;
 
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
@@ -37,13 +34,18 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
     /// <summary>Leaves room for the large commands of other groups, which share the node's limit.</summary>
     private long BytesMax => node.Options.PendingBytesMax / 4;
 
+    /// <summary>Names the stage at which most of the backlog waits.</summary>
+    private string Cause => 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
+        ? "Commands arrive faster than the disks or the network can commit them."
+        : "Commands arrive faster than the machine applies them.";
+
     /// <summary>Replaces the commands that have arrived with those whose turn it is.</summary>
     public void Exchange(List<NodeRequest> commands)
     {
         (long backlog, long backlogMax) = (Backlog, BacklogMax);
-        long room = backlogMax - backlog;
+        (long room, long roomBytes) = (backlogMax - backlog, window.Room);
         int wanted = _waiting.Count + commands.Count;
-        if (_waiting.Count == 0 && wanted <= room)
+        if (_waiting.Count == 0 && wanted <= room && CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands)) <= roomBytes)
             return;
         if (_waiting.Count == 0)
             _waitingSinceMs = core.Clock.MonotonicMs;
@@ -60,38 +62,41 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
             if (command.Kind != RequestKind.Command)
                 commands[passed++] = command;
             else
-                AddOrRefuse(command, backlog, hasRoom: _waiting.Count < room);
+                AddOrRefuse(command, backlog, hasRoom: _waiting.Count < room && _bytes < roomBytes);
         }
 
         commands.RemoveRange(passed, commands.Count - passed);
-        int count = (int)Math.Min(room, _waiting.Count);
-        Release(from: core.Clock.MonotonicMs < _newestFirstUntilMs ? _waiting.Count - count : 0, count, commands);
+        ReleaseNext(room, roomBytes, commands);
     }
 
     /// <summary>Puts all waiting commands in front of those that have arrived.</summary>
     public void ReleaseAll(List<NodeRequest> commands) => Release(from: 0, _waiting.Count, commands);
 
-    /// <summary>Refuses the commands that were cancelled, or that the machine wouldn't reach before their deadlines.</summary>
+    /// <summary>Refuses the commands that were cancelled, or that wouldn't be applied before their deadlines.</summary>
     public void RefuseLate()
     {
-        // After a pause or a slow command, it takes some commits to correct the estimate of the machine's speed.
+        // After a pause or a slow command, it takes some commits to correct the estimates.
         bool isLasting = core.Clock.MonotonicMs - _waitingSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
-        (long backlog, int kept) = (Backlog, 0);
+        (long nowUs, long backlog, long ahead, long bytesAhead, int kept) = (node.Clock.MonotonicUs, Backlog, 0, window.Bytes, 0);
         for (int at = 0; at < _waiting.Count; at++)
         {
             NodeRequest command = _waiting[at];
+            long bytes = bytesAhead + CommitWindow.SizeOf(command);
+            double waitMs = isLasting ? Math.Max(ApplyMs(backlog + ahead), window.MsFor(bytes)) : ApplyMs(backlog);
             bool isCancelled = command.IsAbandoned;
-            if (!isCancelled && !IsLate(command, ahead: backlog + (isLasting ? kept : 0)))
+            if (!isCancelled && !IsLate(command, waitMs))
             {
                 _waiting[kept++] = command;
+                if (_patience.IsPatient(command, nowUs))
+                    (ahead, bytesAhead) = (ahead + 1, bytes);
                 continue;
             }
 
-            _bytes -= command.Payload.Length;
+            _bytes -= ChargeOf(command);
             if (isCancelled)
-                RefuseCancelled(command);
+                RefuseCancelled(command, nowUs, isLasting);
             else
-                Refuse(command, Late);
+                Refuse(command);
         }
 
         _waiting.RemoveRange(kept, _waiting.Count - kept);
@@ -104,21 +109,29 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
             _waiting.TrimExcess();
     }
 
+    /// <summary>The bytes that a command takes of the node's limit. Only the number of small ones is limited.</summary>
+    private static int ChargeOf(NodeRequest command) => command.ChargedTo is null ? 0 : command.Payload.Length;
+
     private void AddOrRefuse(NodeRequest command, long backlog, bool hasRoom)
     {
-        if (IsLate(command, ahead: backlog))
+        int bytes = ChargeOf(command);
+        if (IsLate(command, ApplyMs(backlog)) || (!hasRoom && bytes > 0 && _bytes > 0 && _bytes + bytes > BytesMax))
         {
-            Refuse(command, Late);
+            Refuse(command);
+            return;
         }
-        else if (!hasRoom && _bytes > 0 && _bytes + command.Payload.Length > BytesMax)
-        {
-            Refuse(command, $"{Slow}, and too many bytes of them wait.");
-        }
-        else
-        {
-            _waiting.Add(command);
-            _bytes += command.Payload.Length;
-        }
+
+        _waiting.Add(command);
+        _bytes += bytes;
+    }
+
+    private void ReleaseNext(long room, long roomBytes, List<NodeRequest> commands)
+    {
+        (long nowUs, int oldest, int newest) = (node.Clock.MonotonicUs, 0, _waiting.Count);
+        for (; room > 0 && roomBytes > 0 && oldest < newest; room--)
+            roomBytes -= CommitWindow.SizeOf(_patience.IsPatient(_waiting[oldest], nowUs) ? _waiting[oldest++] : _waiting[--newest]);
+        Release(from: newest, _waiting.Count - newest, commands);
+        Release(from: 0, oldest, commands);
     }
 
     private void Release(int from, int count, List<NodeRequest> commands)
@@ -126,20 +139,22 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
         ReadOnlySpan<NodeRequest> released = CollectionsMarshal.AsSpan(_waiting).Slice(from, count);
         commands.InsertRange(0, released);
         foreach (NodeRequest command in released)
-            _bytes -= command.Payload.Length;
+            _bytes -= ChargeOf(command);
         _waiting.RemoveRange(from, count);
     }
 
-    private bool IsLate(NodeRequest command, long ahead) =>
-        core.Clock.MonotonicMs + (WaitMargin * (ahead + 1) * cost.AverageUs / 1000) >= command.DeadlineMs;
+    private double ApplyMs(long commandsAhead) => (commandsAhead + 1) * cost.AverageUs / 1000;
 
-    /// <summary>Callers give up before their deadlines. The oldest commands would be cancelled just after entering the log.</summary>
-    private void RefuseCancelled(NodeRequest command)
+    private bool IsLate(NodeRequest command, double waitMs) => core.Clock.MonotonicMs + (WaitMargin * waitMs) >= command.DeadlineMs;
+
+    private void RefuseCancelled(NodeRequest command, long nowUs, bool isLasting)
     {
-        _newestFirstUntilMs = core.Clock.MonotonicMs + NewestFirstMs;
+        _patience.OnCancelled(command, nowUs);
+        if (isLasting)
+            completions.WarnOfOverload(Cause);
         completions.Refuse(command, ReplyStatus.DeadlineExceeded, "The caller cancelled the command while it waited.");
     }
 
-    private void Refuse(NodeRequest command, string why) =>
-        completions.Refuse(command, ReplyStatus.Overloaded, why, node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
+    private void Refuse(NodeRequest command) =>
+        completions.Shed(command, Cause, node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
 }

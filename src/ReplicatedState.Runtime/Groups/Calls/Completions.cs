@@ -59,6 +59,16 @@ internal sealed class Completions(
     public void Refuse(NodeRequest request, ReplyStatus status, string message, string? code = null) =>
         Complete(request, new NodeReply { Status = status, Message = message, Code = code });
 
+    /// <summary>Refuses a call because there are too many, and tells the operator.</summary>
+    public void Shed(NodeRequest request, string why, string? code)
+    {
+        WarnOfOverload(why);
+        Refuse(request, ReplyStatus.Overloaded, why, code);
+    }
+
+    /// <inheritdoc cref="CallTelemetry.WarnOfOverload"/>
+    public void WarnOfOverload(string why) => telemetry.WarnOfOverload(why);
+
     /// <summary>Refuses a call that was definitely not executed, because another node leads, or none.</summary>
     public void NotLeader(NodeRequest request)
     {

@@ -28,15 +28,7 @@ internal sealed partial class PendingReads
                 if (query.DeadlineMs > nowMs && !query.IsAbandoned)
                     continue;
                 batch.Queries.RemoveAt(i);
-                completions.Refuse(
-                    query,
-                    ReplyStatus.DeadlineExceeded,
-                    batch.IsOfSessions && query.Consistency.Token.Index > applied
-                        ? $"The deadline passed before this node had applied what the session has seen: {query.Consistency.Token.Index}; "
-                            + $"it has applied {applied}."
-                        : batch.IsReady(applied)
-                            ? "The deadline passed while other queries or commands kept the machine busy."
-                            : "The deadline passed before the query could be answered at the consistency asked for.");
+                RefuseExpired(query, batch, applied);
             }
 
             if (batch.Queries.Count == 0)
@@ -59,6 +51,35 @@ internal sealed partial class PendingReads
         }
 
         _asked.Clear();
+    }
+
+    private void RefuseExpired(NodeRequest query, ReadBatch batch, ulong applied)
+    {
+        string why = "The deadline passed before the query could be answered at the consistency asked for.";
+        if (batch.IsOfSessions && query.Consistency.Token.Index > applied)
+        {
+            why = $"The deadline passed before this node had applied what the session has seen: {query.Consistency.Token.Index}; "
+                + $"it has applied {applied}.";
+        }
+        else if (batch.IsOfSessions || batch.IsReady(applied))
+        {
+            why = "The deadline passed while other queries or commands kept the machine busy.";
+            NoteUnserved(query);
+        }
+
+        completions.Refuse(query, ReplyStatus.DeadlineExceeded, why);
+    }
+
+    /// <summary>A query ends that waited only for the machine.</summary>
+    private void NoteUnserved(NodeRequest query)
+    {
+        if (query.Kind != RequestKind.Query || query is QueryBarrier)
+            return;
+        long nowUs = node.Clock.MonotonicUs;
+        if (query.IsAbandoned)
+            _patience.OnCancelled(query, nowUs);
+        if (nowUs - query.ArrivedUs >= node.Options.Raft.ElectionTimeoutMinMs * 1000L)
+            completions.WarnOfOverload("The machine is too busy to answer queries before their callers give up.");
     }
 
     private void RefuseUnconfirmed(NodeRequest query)

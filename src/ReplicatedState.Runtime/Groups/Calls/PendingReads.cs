@@ -114,72 +114,6 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             Drop(batch);
     }
 
-    /// <summary>True if a batch can be answered now.</summary>
-    public bool HasReady(ulong applied)
-    {
-        foreach (ReadBatch batch in _asked)
-        {
-            if (batch.IsReady(applied))
-                return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>True if a batch that needs the apply worker can be answered now.</summary>
-    public bool HasReadyForWorker(ulong applied)
-    {
-        foreach (ReadBatch batch in _asked)
-        {
-            if (batch.NeedsWorker && batch.IsReady(applied))
-                return true;
-        }
-
-        return false;
-    }
-
-    /// <summary>Takes a batch that can be answered now. The caller answers its queries and gives it to <see cref="Recycle"/>.</summary>
-    public ReadBatch? TakeReady(ulong applied)
-    {
-        for (int i = 0; i < _asked.Count; i++)
-        {
-            ReadBatch batch = _asked[i];
-            if (!batch.IsReady(applied))
-                continue;
-            if (TakePartOf(batch, applied) is { } part)
-                return part;
-            _asked.RemoveAt(i);
-            return batch;
-        }
-
-        return null;
-    }
-
-    /// <summary>Takes what <see cref="TakeReady(ulong)"/> would, in one pass, until the batches have a number of queries.</summary>
-    public void TakeReady(ulong applied, long queries, List<ReadBatch> into)
-    {
-        int kept = 0;
-        for (int i = 0; i < _asked.Count; i++)
-        {
-            ReadBatch batch = _asked[i];
-            ReadBatch? ready = queries > 0 && batch.IsReady(applied) ? TakePartOf(batch, applied) ?? batch : null;
-            queries -= ready?.Queries.Count ?? 0;
-            if (ready is not null)
-                into.Add(ready);
-            if (ready != batch)
-                _asked[kept++] = batch;
-        }
-
-        _asked.RemoveRange(kept, _asked.Count - kept);
-    }
-
-    /// <summary>Takes back an answered batch.</summary>
-    public void Recycle(ReadBatch batch)
-    {
-        batch.Clear();
-        _spare.Push(batch);
-    }
-
     /// <summary>Frees the spare batches if a burst has left many or large ones.</summary>
     public void TrimExcess()
     {
@@ -193,7 +127,9 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
         _asked.TrimExcess();
     }
 
-    private ReadBatch Arriving(ref ReadBatch? batch) => batch ??= _spare.TryPop(out ReadBatch? spare) ? spare : new ReadBatch();
+    private ReadBatch Arriving(ref ReadBatch? batch) => batch ??= NewBatch();
+
+    private ReadBatch NewBatch() => _spare.TryPop(out ReadBatch? spare) ? spare : new ReadBatch();
 
     private void Ask(RaftCore core, ref ReadBatch? arriving, ReadMode mode, bool byEntry)
     {
@@ -208,24 +144,10 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             core.RequestRead(new ReadContext(node.Identity.RaftId, node.BootId, batch.Sequence), mode);
     }
 
-    /// <summary>
-    /// Takes the queries that can be answered out of a ready batch, if other sessions in it have seen more than is applied; otherwise null.
-    /// </summary>
-    private ReadBatch? TakePartOf(ReadBatch batch, ulong applied)
+    private void Recycle(ReadBatch batch)
     {
-        if (!batch.HasSessionBeyond(applied))
-            return null;
-        ReadBatch ready = _spare.TryPop(out ReadBatch? spare) ? spare : new ReadBatch();
-        for (int i = batch.Queries.Count - 1; i >= 0; i--)
-        {
-            NodeRequest query = batch.Queries[i];
-            if (query.Consistency.Token.Index > applied)
-                continue;
-            batch.Queries.RemoveAt(i);
-            ready.Add(query);
-        }
-
-        return ready;
+        batch.Clear();
+        _spare.Push(batch);
     }
 
     private void Drop(ReadBatch batch)

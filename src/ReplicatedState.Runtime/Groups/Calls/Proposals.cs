@@ -24,6 +24,7 @@ internal sealed class Proposals(
     CommandLimit limit,
     PayloadWriter payloads,
     CommandQueue queue,
+    CommitWindow window,
     ProposalWaiters waiters,
     Completions completions,
     EntryTelemetry telemetry)
@@ -63,6 +64,7 @@ internal sealed class Proposals(
     public void Propose()
     {
         ProposeOwn();
+        window.Update();
         bool leads = core.Role == RaftRole.Leader;
         bool stays = leads && core.Status.TransferTarget.IsNone;
         if (!stays)
@@ -131,6 +133,7 @@ internal sealed class Proposals(
         if (_arrived.Capacity > BurstEnd.KeptItems)
             _arrived.TrimExcess();
         queue.TrimExcess();
+        window.TrimExcess();
         waiters.TrimExcess();
     }
 
@@ -246,6 +249,7 @@ internal sealed class Proposals(
         }
 
         telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
+        window.OnAppended(result.FirstIndex + (ulong)count - 1, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
         for (int i = 0; i < count; i++)
         {
             _arrived[from + i].ReleasePayload();
