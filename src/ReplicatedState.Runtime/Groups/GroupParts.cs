@@ -74,7 +74,8 @@ internal sealed class GroupParts
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, Core);
-        var queue = new CommandQueue(node, Core, Apply.Cost, window, Completions);
+        Headroom = new Headroom(node, Core, Apply.Cost);
+        var queue = new CommandQueue(node, Core, Apply.Cost, window, Headroom, Completions);
         Proposals = new Proposals(
             node,
             group,
@@ -88,6 +89,7 @@ internal sealed class GroupParts
             Payloads,
             queue,
             window,
+            Headroom,
             waiters,
             Completions,
             Telemetry);
@@ -204,6 +206,8 @@ internal sealed class GroupParts
     public PayloadWriter Payloads { get; }
 
     public Proposals Proposals { get; }
+
+    public Headroom Headroom { get; }
 
     public PendingReads Reads { get; }
 

@@ -84,6 +84,7 @@ internal sealed partial class GroupReplica
         {
             Parts.Comparison.OnClaim(message);
             Parts.Succession.OnClaim(message.From, message.Applied.Index);
+            Parts.Headroom.OnClaim(message.From, message.Applied.Index);
         }
 
         _core.Step(message);
@@ -106,6 +107,7 @@ internal sealed partial class GroupReplica
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
         Parts.Succession.Look(_core.Status.Applied, nowMs);
+        Parts.Headroom.Look(nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
         Parts.Confirmation.Look(nowMs);

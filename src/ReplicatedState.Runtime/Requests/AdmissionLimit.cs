@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Requests;
 internal sealed class AdmissionLimit(int callsMax, long bytesMax)
 {
     /// <summary>The number of calls limits the memory of smaller payloads, so they needn't be counted.</summary>
-    private const int SmallBytesMax = 8 * 1024;
+    public const int SmallBytesMax = 8 * 1024;
 
     private int _calls;
     private int _watches;

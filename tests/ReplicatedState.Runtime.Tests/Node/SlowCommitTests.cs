@@ -16,20 +16,25 @@ public sealed class SlowCommitTests
     private static readonly RaftOptions Raft =
         new() { HeartbeatIntervalMs = 100, ElectionTimeoutMinMs = 1000, ElectionTimeoutMaxMs = 2000 };
 
-    [Fact]
-    public void Under_a_lasting_overload_each_command_succeeds_or_is_not_executed_and_the_link_stays_busy()
+    [Theory]
+    [InlineData(5000)]
+    [InlineData(1000)]
+    [InlineData(400)]
+    public void Under_a_lasting_overload_each_command_succeeds_or_is_not_executed_and_the_link_stays_busy(int timeoutMs)
     {
         TestCluster cluster = BehindSlowLinks();
 
-        List<TestCall> calls = Flood(cluster, timeoutMs: 5000);
+        List<TestCall> calls = Flood(cluster, timeoutMs);
         AssertLinkWasUsedWell(calls);
         Assert.InRange(UncommittedAt(cluster.Leader), 1, LinkCommandsPerSecond);
         cluster.RunUntil(() => calls.TrueForAll(static call => call.IsComplete));
 
+        // The first commands enter the log before its speed is known.
         Assert.All(
-            calls.Where(static call => call.Status != ReplyStatus.Ok),
+            calls.Skip(4 * LinkCommandsPerSecond * 3).Where(static call => call.Status != ReplyStatus.Ok),
             static call => Assert.Equal((ReplyStatus.Overloaded, ReplyCodes.LeaderBusy), (call.Status, call.Code)));
-        Assert.Equal(calls.Count(static call => call.Status == ReplyStatus.Ok), calls.Max(static call => IsOk(call) ? call.Number : 0));
+        Assert.Equal(
+            calls.Count(static call => call.Status != ReplyStatus.Overloaded), calls.Max(static call => IsOk(call) ? call.Number : 0));
         Assert.Equal(1, cluster.Leader.Log.Count("is overloaded. Commands arrive faster than the disks or the network can commit them."));
     }
 
@@ -66,6 +71,20 @@ public sealed class SlowCommitTests
 
         cluster.Leader.Actors.Release();
         cluster.RunUntil(() => calls.All(IsOk));
+    }
+
+    [Fact]
+    public void The_bytes_of_small_commands_in_the_queue_are_limited_too()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: Raft with { BacklogBytes = 8 << 20 });
+        cluster.Held.Hold(static name => name == "storage");
+        byte[] small = Tally.Add(new string('a', 8000), 1);
+
+        for (int i = 0; i < 4000; i++)
+            cluster.Leader.Command(small);
+        cluster.RunFor(500);
+
+        Assert.InRange(cluster.Leader.Group()!.QueuedCommands * small.Length, 4 << 20, 8 << 20);
     }
 
     [Fact]

@@ -154,6 +154,21 @@ public sealed partial class SlowMachineTests
         Assert.Equal(5000, TotalOfB(cluster));
     }
 
+    [Fact]
+    public void One_command_that_took_longer_than_the_deadlines_does_not_get_all_later_ones_refused()
+    {
+        TestCluster cluster = OneNode();
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 10_000_000);
+        Run(cluster.Leader, cluster, commands: 1);
+        HookedTally.Hook = null;
+
+        long deadlineMs = cluster.Leader.Running!.RunningParts.Node.Clock.MonotonicMs + 1000;
+        TestCall[] calls = [.. Enumerable.Range(0, 100).Select(_ => cluster.Leader.Command(Tally.Add("b", 1), deadlineMs))];
+        cluster.StepUntil(() => calls.All(static call => call.IsComplete));
+
+        Assert.Equal(ReplyStatus.Ok, calls[0].Status);
+    }
+
     private static long NowMs(TestCluster cluster) => cluster.Clock.NowUs / 1000;
 
     private static void AssertRefusedAsBusy(TestCall call) =>

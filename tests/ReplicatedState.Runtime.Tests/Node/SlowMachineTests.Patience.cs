@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -27,6 +28,18 @@ public sealed partial class SlowMachineTests
         TestCall[] patient = [.. calls.Where(static (_, at) => at / 4 % 50 == 0 && at / 4 < 4500)];
         Assert.All(patient, static call => Assert.Equal((true, ReplyStatus.Ok), (call.IsComplete, call.Status)));
         Assert.InRange(calls.Count(static call => call is { IsComplete: true, IsCancelled: false }), 4500, 5025);
+    }
+
+    [Fact]
+    public void One_late_cancellation_is_soon_forgotten()
+    {
+        var patience = new CallerPatience();
+        patience.OnCancelled(new TestCall { ArrivedUs = 0 }, nowUs: 8_000_000);
+        for (long nowUs = 8_000_000; nowUs <= 10_000_000; nowUs += 100_000)
+            patience.OnCancelled(new TestCall { ArrivedUs = nowUs - 200_000 }, nowUs);
+
+        Assert.True(patience.IsPatient(new TestCall { ArrivedUs = 9_700_000 }, nowUs: 10_000_000));
+        Assert.False(patience.IsPatient(new TestCall { ArrivedUs = 9_800_000 }, nowUs: 10_000_000));
     }
 
     [Fact]

@@ -10,7 +10,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// An entry is executed even if its caller has given up, and later commands, linearizable queries and leaders wait for it. Under a lasting
 /// overload, the group would work only for such callers. A command that waits here can still be refused as not executed.
 /// </remarks>
-internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cost, CommitWindow window, Completions completions)
+internal sealed class CommandQueue(
+    NodeContext node, RaftCore core, CallCost cost, CommitWindow window, Headroom headroom, Completions completions)
 {
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
@@ -21,7 +22,8 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
     private readonly List<NodeRequest> _waiting = [];
     private readonly CallerPatience _patience = new();
     private long _bytes;
-    private long _waitingSinceMs;
+    private long _fullSinceMs;
+    private long _fullUntilMs = long.MinValue;
 
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
@@ -34,21 +36,26 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
     /// <summary>Leaves room for the large commands of other groups, which share the node's limit.</summary>
     private long BytesMax => node.Options.PendingBytesMax / 4;
 
+    /// <summary>Whether commands have had to wait for an election timeout, without a break of that length.</summary>
+    /// <remarks>After a pause or a slow command, it takes some commits to correct the estimates. So they count fully only then.</remarks>
+    private bool IsLasting =>
+        core.Clock.MonotonicMs < _fullUntilMs && core.Clock.MonotonicMs - _fullSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
+
     /// <summary>Names the stage at which most of the backlog waits.</summary>
-    private string Cause => 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
-        ? "Commands arrive faster than the disks or the network can commit them."
-        : "Commands arrive faster than the machine applies them.";
+    private string Cause => headroom.IsKept ? "Commands arrive faster than the machine applies them, and a voter has to catch up."
+        : Backlog == 0 ? "Too many commands have arrived at once."
+        : 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
+            ? "Commands arrive faster than the disks or the network can commit them."
+            : "Commands arrive faster than the machine applies them.";
 
     /// <summary>Replaces the commands that have arrived with those whose turn it is.</summary>
     public void Exchange(List<NodeRequest> commands)
     {
-        (long backlog, long backlogMax) = (Backlog, BacklogMax);
-        (long room, long roomBytes) = (backlogMax - backlog, window.Room);
+        (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
+        (long room, long roomBytes) = (backlogMax - Math.Max(backlog, headroom.Backlog), window.Room);
         int wanted = _waiting.Count + commands.Count;
-        if (_waiting.Count == 0 && wanted <= room && CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands)) <= roomBytes)
+        if (!isLasting && _waiting.Count == 0 && wanted <= room && CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands)) <= roomBytes)
             return;
-        if (_waiting.Count == 0)
-            _waitingSinceMs = core.Clock.MonotonicMs;
 
         // A few at a time would take a sync each.
         if (room < Math.Min(backlogMax / 8, wanted))
@@ -58,15 +65,21 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
         for (int at = 0; at < commands.Count; at++)
         {
             // Sessions don't run the machine. Many commands may wait for an opening, and nobody repeats a refused closing.
+            // An empty log takes even a late command, because only its entry can correct a wrong estimate.
             NodeRequest command = commands[at];
+            bool hasRoom = _waiting.Count < room && _bytes < roomBytes;
             if (command.Kind != RequestKind.Command)
                 commands[passed++] = command;
+            else if ((backlog > 0 && IsLate(command, backlog, isLasting ? window.Bytes : 0)) || !(hasRoom || Fits(command)))
+                Refuse(command);
             else
-                AddOrRefuse(command, backlog, hasRoom: _waiting.Count < room && _bytes < roomBytes);
+                Add(command);
         }
 
         commands.RemoveRange(passed, commands.Count - passed);
         ReleaseNext(room, roomBytes, commands);
+        if (_waiting.Count > 0)
+            NoteFull();
     }
 
     /// <summary>Puts all waiting commands in front of those that have arrived.</summary>
@@ -75,26 +88,24 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
     /// <summary>Refuses the commands that were cancelled, or that wouldn't be applied before their deadlines.</summary>
     public void RefuseLate()
     {
-        // After a pause or a slow command, it takes some commits to correct the estimates.
-        bool isLasting = core.Clock.MonotonicMs - _waitingSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
-        (long nowUs, long backlog, long ahead, long bytesAhead, int kept) = (node.Clock.MonotonicUs, Backlog, 0, window.Bytes, 0);
+        (long nowUs, bool isLasting, int kept) = (node.Clock.MonotonicUs, IsLasting, 0);
+        (long ahead, long bytesAhead) = (Backlog, window.Bytes);
         for (int at = 0; at < _waiting.Count; at++)
         {
             NodeRequest command = _waiting[at];
-            long bytes = bytesAhead + CommitWindow.SizeOf(command);
-            double waitMs = isLasting ? Math.Max(ApplyMs(backlog + ahead), window.MsFor(bytes)) : ApplyMs(backlog);
+            long bytes = isLasting ? bytesAhead + CommitWindow.SizeOf(command) : 0;
             bool isCancelled = command.IsAbandoned;
-            if (!isCancelled && !IsLate(command, waitMs))
+            if (!isCancelled && !IsLate(command, ahead, bytes))
             {
                 _waiting[kept++] = command;
-                if (_patience.IsPatient(command, nowUs))
+                if (isLasting && _patience.IsPatient(command, nowUs))
                     (ahead, bytesAhead) = (ahead + 1, bytes);
                 continue;
             }
 
-            _bytes -= ChargeOf(command);
+            _bytes -= command.Payload.Length;
             if (isCancelled)
-                RefuseCancelled(command, nowUs, isLasting);
+                RefuseCancelled(command, nowUs);
             else
                 Refuse(command);
         }
@@ -109,20 +120,14 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
             _waiting.TrimExcess();
     }
 
-    /// <summary>The bytes that a command takes of the node's limit. Only the number of small ones is limited.</summary>
-    private static int ChargeOf(NodeRequest command) => command.ChargedTo is null ? 0 : command.Payload.Length;
+    /// <summary>Small commands have a reserve, so that large ones don't shut them out.</summary>
+    private bool Fits(NodeRequest command) =>
+        _bytes == 0 || _bytes + command.Payload.Length <= (command.Payload.Length > AdmissionLimit.SmallBytesMax ? BytesMax : 2 * BytesMax);
 
-    private void AddOrRefuse(NodeRequest command, long backlog, bool hasRoom)
+    private void Add(NodeRequest command)
     {
-        int bytes = ChargeOf(command);
-        if (IsLate(command, ApplyMs(backlog)) || (!hasRoom && bytes > 0 && _bytes > 0 && _bytes + bytes > BytesMax))
-        {
-            Refuse(command);
-            return;
-        }
-
         _waiting.Add(command);
-        _bytes += bytes;
+        _bytes += command.Payload.Length;
     }
 
     private void ReleaseNext(long room, long roomBytes, List<NodeRequest> commands)
@@ -139,22 +144,33 @@ internal sealed class CommandQueue(NodeContext node, RaftCore core, CallCost cos
         ReadOnlySpan<NodeRequest> released = CollectionsMarshal.AsSpan(_waiting).Slice(from, count);
         commands.InsertRange(0, released);
         foreach (NodeRequest command in released)
-            _bytes -= ChargeOf(command);
+            _bytes -= command.Payload.Length;
         _waiting.RemoveRange(from, count);
     }
 
-    private double ApplyMs(long commandsAhead) => (commandsAhead + 1) * cost.AverageUs / 1000;
+    /// <summary>Whether a command would miss its deadline after some commands to apply, or some bytes to commit.</summary>
+    private bool IsLate(NodeRequest command, long commands, long bytes) =>
+        core.Clock.MonotonicMs + (WaitMargin * Math.Max((commands + 1) * cost.AverageUs / 1000, window.MsFor(bytes))) >= command.DeadlineMs;
 
-    private bool IsLate(NodeRequest command, double waitMs) => core.Clock.MonotonicMs + (WaitMargin * waitMs) >= command.DeadlineMs;
+    private void NoteFull()
+    {
+        long nowMs = core.Clock.MonotonicMs;
+        if (nowMs >= _fullUntilMs)
+            _fullSinceMs = nowMs;
+        _fullUntilMs = nowMs + node.Options.Raft.ElectionTimeoutMinMs;
+    }
 
-    private void RefuseCancelled(NodeRequest command, long nowUs, bool isLasting)
+    private void RefuseCancelled(NodeRequest command, long nowUs)
     {
         _patience.OnCancelled(command, nowUs);
-        if (isLasting)
+        if (IsLasting)
             completions.WarnOfOverload(Cause);
         completions.Refuse(command, ReplyStatus.DeadlineExceeded, "The caller cancelled the command while it waited.");
     }
 
-    private void Refuse(NodeRequest command) =>
+    private void Refuse(NodeRequest command)
+    {
+        NoteFull();
         completions.Shed(command, Cause, node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
+    }
 }

@@ -77,10 +77,20 @@ internal sealed partial class PendingReads
     public void PutBack(ReadBatch batch, int answered)
     {
         batch.Queries.RemoveRange(0, answered);
-        if (batch.Queries.Count == 0)
-            Recycle(batch);
-        else
-            _asked.Insert(~IndexOf(batch.Sequence), batch);
+        if (batch.Queries.Count > 0)
+        {
+            int at = IndexOf(batch.Sequence);
+            if (at < 0)
+            {
+                _asked.Insert(~at, batch);
+                return;
+            }
+
+            // This is a part of a batch of sessions, whose rest still waits.
+            batch.Queries.ForEach(_asked[at].Add);
+        }
+
+        Recycle(batch);
     }
 
     /// <summary>
@@ -91,7 +101,7 @@ internal sealed partial class PendingReads
         if (!batch.HasSessionBeyond(applied))
             return null;
         ReadBatch ready = NewBatch();
-        (ready.Sequence, ready.IsOfSessions) = (++_sequence, true); // in case it is put back
+        (ready.Sequence, ready.IsOfSessions) = (batch.Sequence, true); // in case it is put back
         for (int i = batch.Queries.Count - 1; i >= 0; i--)
         {
             NodeRequest query = batch.Queries[i];

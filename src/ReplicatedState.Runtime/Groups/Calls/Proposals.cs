@@ -25,6 +25,7 @@ internal sealed class Proposals(
     PayloadWriter payloads,
     CommandQueue queue,
     CommitWindow window,
+    Headroom headroom,
     ProposalWaiters waiters,
     Completions completions,
     EntryTelemetry telemetry)
@@ -249,6 +250,7 @@ internal sealed class Proposals(
         }
 
         telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
+        headroom.OnAppended(count);
         window.OnAppended(result.FirstIndex + (ulong)count - 1, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
         for (int i = 0; i < count; i++)
         {
@@ -263,8 +265,10 @@ internal sealed class Proposals(
         {
             if (refusal.Outcome == ProposeOutcome.NotLeader)
                 completions.NotLeader(request);
+            else if (refusal.Reason == BusyReason.LeadershipTransfer)
+                completions.Refuse(request, ReplyStatus.Overloaded, "Leadership is being handed over.");
             else
-                completions.Refuse(request, ReplyStatus.Overloaded, Describe(refusal.Reason), CodeOf(refusal.Reason));
+                completions.Shed(request, Describe(refusal.Reason), node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
         }
     }
 
@@ -280,14 +284,10 @@ internal sealed class Proposals(
         _own.Clear();
     }
 
-    private string? CodeOf(BusyReason reason) =>
-        reason != BusyReason.LeadershipTransfer && node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null;
-
     private static string Describe(BusyReason reason) => reason switch
     {
         BusyReason.UncommittedBytes => "Too many commands are waiting to be replicated.",
         BusyReason.UnappliedBytes => "Too many commands are waiting to be applied.",
-        BusyReason.LeadershipTransfer => "Leadership is being handed over.",
         _ => "The leader takes no commands at the moment.",
     };
 }

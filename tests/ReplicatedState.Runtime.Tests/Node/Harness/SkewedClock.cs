@@ -7,7 +7,7 @@ internal sealed class SkewedClock(IClock clock, TestNode node) : IClock
 {
     public long MonotonicMs => clock.MonotonicMs;
 
-    public long MonotonicUs => clock.MonotonicUs;
+    public long MonotonicUs => clock.MonotonicUs + node.TurnUs;
 
     public long WallMs => clock.WallMs + node.WallSkewMs;
 }

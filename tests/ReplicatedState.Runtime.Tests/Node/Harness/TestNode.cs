@@ -29,6 +29,9 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
     /// <summary>How far the node's wall clock is off.</summary>
     public long WallSkewMs { get; set; }
 
+    /// <summary>The time that a worker seems to have spent in its turn. It doesn't pass for other nodes.</summary>
+    public long TurnUs { get; set; }
+
     /// <summary>The node's actors. A test can hold them as if the process were paused.</summary>
     public HeldActors Actors { get; } = new(cluster.Held);
 
