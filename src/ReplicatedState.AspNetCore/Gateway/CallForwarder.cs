@@ -16,6 +16,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
     /// <summary>Several times the results that a node keeps. Only unreleased results accumulate, and the oldest are forgotten.</summary>
     private const int CursorsMax = 4096;
     private readonly OrderedDictionary<ulong, string> _holders = [];
+    private readonly Withdrawals _withdrawals = new(TimeProvider.System);
 
     /// <summary>The node that keeps the pages of a forwarded query; null for another cursor.</summary>
     public string? HolderOf(ulong cursor)
@@ -34,6 +35,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         ValueTask<EndpointReply> sent = SendAsync(call, address);
         call.Payload.Release();
         EndpointReply reply = await sent.ConfigureAwait(false);
+        _withdrawals.Forget(call);
         if (reply.Delivery == Delivery.Answered && (call.InPages || call.Kind == RequestKind.Page))
             TrackCursor(call, reply, address);
         NodeReply answer = ReplyOf(reply, call.Kind);
@@ -89,6 +91,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         TraceParent = call.TraceParent,
         ResultSizeMax = (uint)call.ReplySizeMax,
         Payload = call.Payload.Memory,
+        Withdrawal = call.Kind is RequestKind.Command or RequestKind.Query ? _withdrawals.Watch(call) : default,
         Timeout = TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs)),
     };
 

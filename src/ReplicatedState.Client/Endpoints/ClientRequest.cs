@@ -62,7 +62,7 @@ public readonly struct ClientRequest
     /// <summary>The client's side of <see cref="Session"/>, which may be abandoned before the attempt has a stream.</summary>
     internal ClientSession? Owner { get; init; }
 
-    /// <summary>Paged queries: when this is cancelled, the node needn't run the query. The attempt still ends with its reply.</summary>
+    /// <summary>Paged and forwarded calls: when this is cancelled, the node needn't run them. They still end with a reply.</summary>
     internal CancellationToken Withdrawal { get; init; }
 
     /// <summary>Forwarded calls: the largest result or page that the call's client accepts, in bytes; 0 for no further limit.</summary>

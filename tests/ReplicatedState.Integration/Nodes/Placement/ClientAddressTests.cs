@@ -91,6 +91,34 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_leader_drops_a_forwarded_call_that_is_cancelled_while_it_waits()
+    {
+        (int leader, int follower) = await StartAsync(static (_, consensus) => consensus.Advanced.EnableReadIndex = false);
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient visits = Trio.Connect(Trio.Balancer, static options => options.AttemptTimeout = options.CallTimeout *= 10);
+        await visits.AddAsync();
+        using var gate = new QueryGate();
+        Task lingering = Task.Run(() => Trio.Service<IVisitsClient>(leader).LingerAsync(gate.Id, ReadConsistency.Local).AsTask());
+        await gate.Reached.WaitAsync(Eventually.Patience);
+        using var patience = new CancellationTokenSource();
+        ReplicatedNode leading = Trio.Service<ReplicatedNode>(leader);
+        int others = leading.Status.PendingRequests;
+
+        Task forwarded = visits.CountAsync(cancellationToken: patience.Token).AsTask();
+        await CallsAtLeaderAsync(others + 1);
+        await patience.CancelAsync();
+        await CallsAtLeaderAsync(others);
+
+        Assert.Equal(leader, await Trio.LeaderAsync()); // a leader whose machine hangs for long steps down, which ends the call too
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => forwarded);
+        gate.Dispose();
+        await lingering;
+
+        Task CallsAtLeaderAsync(int calls) => Eventually.HoldsAsync(
+            $"{calls} calls at the leader", () => Task.FromResult(leading.Status.PendingRequests == calls), () => "");
+    }
+
+    [Fact]
     public async Task A_client_reconnects_if_the_balancer_gave_it_a_node_that_is_cut_off()
     {
         (_, int follower) = await StartAsync();

@@ -25,6 +25,13 @@ public sealed partial class Visits
     public int Count() => _count;
 
     [Query]
+    public int Linger(int gate)
+    {
+        QueryGate.WaitAt(gate);
+        return _count;
+    }
+
+    [Query]
     public async IAsyncEnumerable<string> Lines(int lines)
     {
         for (int i = 0; i < lines; i++)
