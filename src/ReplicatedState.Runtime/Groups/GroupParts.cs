@@ -74,7 +74,7 @@ internal sealed class GroupParts
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, Core);
-        Headroom = new Headroom(node, Core, Apply.Cost);
+        Headroom = new Headroom(node, Core, Apply.Cost, window);
         var queue = new CommandQueue(node, Core, Apply.Cost, window, Headroom, Completions);
         Proposals = new Proposals(
             node,

@@ -60,6 +60,21 @@ public sealed class SlowCommitTests
     }
 
     [Fact]
+    public void A_voter_that_was_down_catches_up_over_a_full_link_and_the_leader_then_returns_to_its_full_speed()
+    {
+        TestCluster cluster = BehindSlowLinks();
+        (TestNode leader, TestNode follower) = (cluster.Leader, cluster.Nodes.First(static node => !node.Leads()));
+        follower.Kill();
+        Flood(cluster, timeoutMs: 2000, seconds: 5);
+        follower.Start();
+
+        Assert.InRange(Flood(cluster, timeoutMs: 2000).Count(IsOk) / OverloadSeconds, 75, 90);
+
+        Assert.InRange((long)leader.Group()!.Applied - (long)follower.Group()!.Applied, -100, 3 * LinkCommandsPerSecond / 2);
+        AssertLinkWasUsedWell(Flood(cluster, timeoutMs: 2000));
+    }
+
+    [Fact]
     public void Commands_wait_outside_the_log_while_only_the_leader_has_not_synced()
     {
         TestCluster cluster = TestCluster.Formed(3, raft: Raft);
@@ -105,7 +120,7 @@ public sealed class SlowCommitTests
     }
 
     [Fact]
-    public void Commands_that_are_larger_than_the_limit_pass_two_at_a_time()
+    public void Commands_that_are_larger_than_the_limit_pass_one_at_a_time()
     {
         TestCluster cluster = BehindSlowLinks();
         byte[] large = Tally.Add(new string('b', 2_500_000), 1);
@@ -113,7 +128,7 @@ public sealed class SlowCommitTests
 
         cluster.RunUntil(() => calls[2].IsComplete);
         cluster.RunFor(500);
-        Assert.Equal(1, cluster.Leader.Group()!.QueuedCommands);
+        Assert.Equal(2, cluster.Leader.Group()!.QueuedCommands);
 
         cluster.RunUntil(() => calls.All(IsOk));
     }
@@ -170,11 +185,11 @@ public sealed class SlowCommitTests
     }
 
     /// <summary>Sends four times what the slow links carry.</summary>
-    private static List<TestCall> Flood(TestCluster cluster, int timeoutMs, int patienceMs = int.MaxValue)
+    private static List<TestCall> Flood(TestCluster cluster, int timeoutMs, int patienceMs = int.MaxValue, int seconds = OverloadSeconds)
     {
         const int StepMs = 1000 / LinkCommandsPerSecond;
         List<TestCall> calls = [];
-        for (int ms = 0; ms < OverloadSeconds * 1000; ms += StepMs)
+        for (int ms = 0; ms < seconds * 1000; ms += StepMs)
         {
             calls.AddRange(Burst(cluster, 4, DeadlineIn(cluster, timeoutMs)));
             if (ms >= patienceMs)

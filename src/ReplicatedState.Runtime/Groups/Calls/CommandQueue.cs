@@ -42,7 +42,7 @@ internal sealed class CommandQueue(
         core.Clock.MonotonicMs < _fullUntilMs && core.Clock.MonotonicMs - _fullSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>Names the stage at which most of the backlog waits.</summary>
-    private string Cause => headroom.IsKept ? "Commands arrive faster than the machine applies them, and a voter has to catch up."
+    private string Cause => headroom.IsKept ? "Commands arrive faster than the group can take them while a voter catches up."
         : Backlog == 0 ? "Too many commands have arrived at once."
         : 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
             ? "Commands arrive faster than the disks or the network can commit them."
@@ -52,14 +52,14 @@ internal sealed class CommandQueue(
     public void Exchange(List<NodeRequest> commands)
     {
         (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
-        (long room, long roomBytes) = (backlogMax - Math.Max(backlog, headroom.Backlog), window.Room);
+        (long room, long roomBytes) = (backlogMax - backlog, window.Room);
         int wanted = _waiting.Count + commands.Count;
+
+        // A few at a time would take a sync each.
+        room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, headroom.Room);
         if (!isLasting && _waiting.Count == 0 && wanted <= room && CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands)) <= roomBytes)
             return;
 
-        // A few at a time would take a sync each.
-        if (room < Math.Min(backlogMax / 8, wanted))
-            room = 0;
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
         int passed = 0;
         for (int at = 0; at < commands.Count; at++)

@@ -8,8 +8,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// Limits the bytes that wait in a leader's log for their commit to what its disks and links move in a short time. Owned by the shard.
 /// </summary>
 /// <remarks>
-/// Each commit gives a rate: the bytes of its batch and those ahead of it, divided by its latency. A quick commit can only raise the
-/// estimate, because the load may have been too light to show more. A commit that took longer than the target replaces it.
+/// Each commit gives a rate: the bytes of its batch and those ahead of it, over the time since the commit before those. A quick commit can
+/// only raise the estimate, because the load may have been too light to show more. A commit that took longer than the target replaces it.
 /// </remarks>
 internal sealed class CommitWindow(NodeContext node, RaftCore core)
 {
@@ -31,6 +31,7 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     private readonly Queue<Batch> _batches = new();
     private double _bytesPerMs = double.PositiveInfinity;
     private long _provenBytes = FirstBytes;
+    private long _progressAtMs;
 
     /// <summary>The last index that is committed and on this node's disk, so that it can be applied.</summary>
     public ulong Committed => Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
@@ -43,9 +44,9 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     {
         get
         {
-            // A few commands at a time would take a sync each. But however large one is, the next is sent while it is synced.
+            // A few commands at a time would take a sync each.
             long bytesMax = (long)Math.Clamp(_bytesPerMs * TargetMs, LeastBytes, _provenBytes);
-            return bytesMax - Bytes >= bytesMax / 8 ? bytesMax - Bytes : _batches.Count < 2 ? 1 : 0;
+            return bytesMax - Bytes >= bytesMax / 8 ? bytesMax - Bytes : 0;
         }
     }
 
@@ -66,12 +67,13 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     /// <summary>How long the commit of so many bytes can be expected to take; 0 if no commit has been slow.</summary>
     public double MsFor(long bytes) => bytes / _bytesPerMs;
 
-    /// <summary>The core has accepted a batch of calls.</summary>
-    public void OnAppended(ulong lastIndex, ReadOnlySpan<NodeRequest> calls)
+    /// <summary>The core has accepted a batch of calls that takes so much room.</summary>
+    public void OnAppended(ulong lastIndex, long bytes)
     {
-        long bytes = SizeOf(calls);
+        if (_batches.Count == 0)
+            _progressAtMs = core.Clock.MonotonicMs;
         Bytes += bytes;
-        _batches.Enqueue(new Batch(lastIndex, bytes, Bytes, core.Clock.MonotonicMs));
+        _batches.Enqueue(new Batch(lastIndex, bytes, core.Clock.MonotonicMs, Bytes, _progressAtMs));
     }
 
     /// <summary>Frees the room of the batches that can be applied, or of all if this node doesn't lead.</summary>
@@ -85,7 +87,7 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
         {
             Bytes -= _batches.Dequeue().Bytes;
             if (leads)
-                Learn(batch.BytesWithEarlier, Math.Max(1, core.Clock.MonotonicMs - batch.AtMs));
+                Learn(batch, _progressAtMs = core.Clock.MonotonicMs);
         }
     }
 
@@ -96,12 +98,12 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
             _batches.TrimExcess();
     }
 
-    private void Learn(long bytes, long tookMs)
+    private void Learn(in Batch batch, long nowMs)
     {
-        double rate = (double)bytes / tookMs;
-        _bytesPerMs = tookMs > TargetMs ? rate : Math.Max(_bytesPerMs, rate);
-        _provenBytes = Math.Max(_provenBytes, Growth * bytes);
+        double rate = (double)batch.BytesWithEarlier / Math.Max(1, nowMs - batch.EarlierSinceMs);
+        _bytesPerMs = nowMs - batch.AtMs > TargetMs ? rate : Math.Max(_bytesPerMs, rate);
+        _provenBytes = Math.Max(_provenBytes, Growth * batch.BytesWithEarlier);
     }
 
-    private readonly record struct Batch(ulong LastIndex, long Bytes, long BytesWithEarlier, long AtMs);
+    private readonly record struct Batch(ulong LastIndex, long Bytes, long AtMs, long BytesWithEarlier, long EarlierSinceMs);
 }

@@ -3,30 +3,42 @@ using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Leaves a part of a leader's machine time unused while a voter lags in applying. Owned by the shard.</summary>
+/// <summary>Leaves a part of a group's capacity unused while a voter lags. Owned by the leader's shard.</summary>
 /// <remarks>
-/// Under a full load, a voter as fast as the leader would never catch up. It would stay unready, and as the next leader it would answer
-/// nothing for as long as it lags. So the leader counts the backlog of an imagined, slower machine. A lighter load doesn't notice that.
+/// Under a full load, a voter as fast as the others would never catch up. It would stay unready, and the loss of another voter would stop
+/// the group for as long as it lags. So the leader takes only the commands that a slower group could. A lighter load doesn't notice that.
 /// </remarks>
-internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost)
+internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost, CommitWindow window)
 {
-    /// <summary>The speed of the imagined machine.</summary>
+    /// <summary>The speed of the slower group.</summary>
     private const double Share = 0.8;
 
     /// <summary>A voter that hangs, or is much slower, would only cost throughput. The margin is for the delay of its claims.</summary>
     private const double VoterSpeedMin = 0.7;
 
     private readonly Dictionary<RaftId, (ulong Applied, ulong AtLastLook)> _members = [];
+    private (long Calls, long Bytes) _appended;
+    private long _entryBytes;
     private long _lookedAtMs;
     private double _busyUntilMs;
 
     /// <summary>Whether a voter lags that can catch up.</summary>
     public bool IsKept { get; private set; }
 
-    /// <summary>The entries that the imagined machine has yet to apply; 0 unless <see cref="IsKept"/>.</summary>
-    public long Backlog => IsKept ? (long)Math.Ceiling(Math.Max(0, _busyUntilMs - core.Clock.MonotonicMs) / EntryMs) : 0;
+    /// <summary>The number of commands that may follow now.</summary>
+    public long Room
+    {
+        get
+        {
+            if (!IsKept)
+                return long.MaxValue;
 
-    private double EntryMs => Math.Max(1, cost.AverageUs) / 1000 / Share;
+            // A few commands at a time would take a sync each.
+            double aheadMsMax = node.Options.Raft.ElectionTimeoutMinMs / 2.0;
+            double freeMs = aheadMsMax - Math.Max(0, _busyUntilMs - core.Clock.MonotonicMs);
+            return freeMs < aheadMsMax / 8 ? 0 : (long)Math.Ceiling(freeMs * Share / WorkMs(1, _entryBytes));
+        }
+    }
 
     /// <summary>Every second heartbeat brings a claim, so a voter that keeps up can seem to lag by three.</summary>
     private long LagMsMax => Math.Max(node.Options.Raft.ElectionTimeoutMinMs, 5L * node.Options.Raft.HeartbeatIntervalMs);
@@ -38,11 +50,12 @@ internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost)
         _members[member] = (Math.Max(applied, index), atLastLook);
     }
 
-    /// <summary>The core has accepted some calls.</summary>
-    public void OnAppended(int calls)
+    /// <summary>The core has accepted a batch of calls.</summary>
+    public void OnAppended(int calls, long bytes)
     {
+        _appended = (_appended.Calls + calls, _appended.Bytes + bytes);
         if (IsKept)
-            _busyUntilMs = Math.Max(_busyUntilMs, core.Clock.MonotonicMs) + (calls * EntryMs);
+            _busyUntilMs = Math.Max(_busyUntilMs, core.Clock.MonotonicMs) + (WorkMs(calls, bytes) / Share);
     }
 
     /// <summary>Judges the voters, once in an election timeout.</summary>
@@ -51,22 +64,24 @@ internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost)
         long elapsedMs = nowMs - _lookedAtMs;
         if (elapsedMs < node.Options.Raft.ElectionTimeoutMaxMs)
             return;
-        (_lookedAtMs, IsKept) = (nowMs, false);
+        if (_appended.Calls > 0)
+            _entryBytes = _appended.Bytes / _appended.Calls;
+        (_lookedAtMs, _appended, IsKept) = (nowMs, default, false);
         if (core.Role != RaftRole.Leader)
             _members.Clear();
+        double entryMs = WorkMs(1, _entryBytes);
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
             if (!_members.TryGetValue(voter, out var known))
                 continue;
-            IsKept |= known.AtLastLook > 0
-                && WorkMs(known.Applied, core.Status.Applied) > LagMsMax
-                && WorkMs(known.AtLastLook, known.Applied) >= VoterSpeedMin * elapsedMs;
+            (double lag, double progress) = ((double)core.Status.Applied - known.Applied, (double)known.Applied - known.AtLastLook);
+            IsKept |= known.AtLastLook > 0 && lag * entryMs > LagMsMax && progress * entryMs >= VoterSpeedMin * elapsedMs;
 
             // A voter that restarts applies from its snapshot again, so its next claims may be lower.
             _members[voter] = (0, known.Applied);
         }
     }
 
-    /// <summary>The time that this node's machine needs from one index to another.</summary>
-    private double WorkMs(ulong from, ulong to) => ((double)to - from) * cost.AverageUs / 1000;
+    /// <summary>The time that some calls take of the machine, or of the disks and links, whichever is more.</summary>
+    private double WorkMs(int calls, long bytes) => Math.Max(calls * Math.Max(1, cost.AverageUs) / 1000, window.MsFor(bytes));
 }

@@ -6,6 +6,10 @@ namespace ReplicatedState.Runtime.Groups;
 // Queries that end without an answer.
 internal sealed partial class PendingReads
 {
+    /// <summary>Why a query ends that waited only for the machine.</summary>
+    public const string MachineBusy =
+        "The query's time ran out while other queries or commands kept the machine busy. It may be overloaded.";
+
     /// <summary>No leader will confirm the read: refuses its queries.</summary>
     public void OnFailed(in ReadContext context)
     {
@@ -63,7 +67,7 @@ internal sealed partial class PendingReads
         }
         else if (batch.IsOfSessions || batch.IsReady(applied))
         {
-            why = "The deadline passed while other queries or commands kept the machine busy.";
+            why = MachineBusy;
             NoteUnserved(query);
         }
 

@@ -249,9 +249,11 @@ internal sealed class Proposals(
             return;
         }
 
-        telemetry.OnAppended(result.FirstIndex, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
-        headroom.OnAppended(count);
-        window.OnAppended(result.FirstIndex + (ulong)count - 1, CollectionsMarshal.AsSpan(_arrived).Slice(from, count));
+        Span<NodeRequest> calls = CollectionsMarshal.AsSpan(_arrived).Slice(from, count);
+        long bytes = CommitWindow.SizeOf(calls);
+        telemetry.OnAppended(result.FirstIndex, calls);
+        headroom.OnAppended(count, bytes);
+        window.OnAppended(result.FirstIndex + (ulong)count - 1, bytes);
         for (int i = 0; i < count; i++)
         {
             _arrived[from + i].ReleasePayload();

@@ -92,7 +92,7 @@ internal sealed partial class Queries(
         rest = null;
         if (IsGivenUp(query))
         {
-            (code, message, applied) = (null, "The caller stopped waiting before the machine was free for the query.", 0);
+            (code, message, applied) = (null, PendingReads.MachineBusy, 0);
             return ReplyStatus.DeadlineExceeded;
         }
 
