@@ -8,7 +8,7 @@ internal sealed class Withdrawals(TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
     private readonly Dictionary<NodeRequest, CancellationTokenSource> _calls = [];
-    private bool _isPolling;
+    private Task? _poll;
 
     /// <summary>Returns a token that is cancelled soon after the call is abandoned.</summary>
     public CancellationToken Watch(NodeRequest call)
@@ -17,8 +17,7 @@ internal sealed class Withdrawals(TimeProvider time)
         lock (_calls)
         {
             _calls.Add(call, withdrawal);
-            if (!_isPolling)
-                _ = PollAsync();
+            _poll ??= PollAsync();
         }
 
         return withdrawal.Token;
@@ -33,19 +32,21 @@ internal sealed class Withdrawals(TimeProvider time)
 
     private async Task PollAsync()
     {
-        _isPolling = true;
-        for (bool hasCalls = true; hasCalls;)
+        try
         {
             await Task.Delay(Interval, time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            CancellationTokenSource[] abandoned;
-            lock (_calls)
-            {
-                abandoned = [.. _calls.Where(static call => !call.Value.IsCancellationRequested && call.Key.IsAbandoned)
-                    .Select(static call => call.Value)];
-                _isPolling = hasCalls = _calls.Count > 0;
-            }
-
-            Array.ForEach(abandoned, static withdrawal => withdrawal.Cancel());
+            Array.ForEach(FindAbandoned(), static withdrawal => withdrawal.Cancel());
         }
+        finally
+        {
+            lock (_calls)
+                _poll = _calls.Count > 0 ? PollAsync() : null;
+        }
+    }
+
+    private CancellationTokenSource[] FindAbandoned()
+    {
+        lock (_calls)
+            return [.. _calls.Where(static call => call.Key.IsAbandoned).Select(static call => call.Value)];
     }
 }

@@ -102,13 +102,15 @@ public sealed class SlowCommitTests
         Assert.InRange(cluster.Leader.Group()!.QueuedCommands * small.Length, 4 << 20, 8 << 20);
     }
 
-    [Fact]
-    public void A_pause_of_the_disks_does_not_get_a_later_burst_refused_by_distant_nodes()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(20)]
+    public void A_pause_of_the_disks_does_not_get_a_later_burst_refused_by_distant_nodes(int commandsInPause)
     {
         TestCluster cluster = TestCluster.Formed(3, raft: Raft);
         cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 25_000;
         cluster.Held.Hold(static name => name == "storage");
-        TestCall paused = cluster.Leader.Command(Tally.Add("b", 1));
+        TestCall paused = Burst(cluster, commandsInPause)[^1];
         cluster.RunFor(3000);
         cluster.Held.Release();
         cluster.RunUntil(() => IsOk(paused));

@@ -169,6 +169,27 @@ public sealed partial class SlowMachineTests
         Assert.Equal(ReplyStatus.Ok, calls[0].Status);
     }
 
+    [Theory]
+    [InlineData(10)]
+    [InlineData(200_000)]
+    public void A_pause_of_the_disk_does_not_get_a_large_command_refused_that_waits_for_the_machine(int bytesInPause)
+    {
+        TestCluster cluster = SlowCluster(3);
+        cluster.Held.Hold(static name => name == "storage");
+        TestCall paused = cluster.Leader.Command(Tally.Add(new string('c', bytesInPause), 1));
+        cluster.RunFor(5000);
+        cluster.Held.Release();
+        cluster.StepUntil(() => paused.IsComplete);
+        TestCall[] calls = Burst(cluster, 600);
+        cluster.StepUntil(() => calls[200].IsComplete);
+
+        TestCall large = cluster.Leader.Command(
+            Tally.Add(new string('d', 3_000_000), 1), cluster.Leader.Running!.RunningParts.Node.Clock.MonotonicMs + 10_000);
+        cluster.StepUntil(() => large.IsComplete);
+
+        Assert.Equal(ReplyStatus.Ok, large.Status);
+    }
+
     private static long NowMs(TestCluster cluster) => cluster.Clock.NowUs / 1000;
 
     private static void AssertRefusedAsBusy(TestCall call) =>

@@ -9,14 +9,14 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 /// <remarks>
 /// Each commit gives a rate: the bytes of its batch and those ahead of it, over the time since the commit before those. A quick commit can
-/// only raise the estimate, because the load may have been too light to show more. A commit that took longer than the target replaces it.
+/// only raise the estimate, because the load may have been too light to show more. A slow commit of many bytes replaces it.
 /// </remarks>
 internal sealed class CommitWindow(NodeContext node, RaftCore core)
 {
     /// <summary>Until commits have shown more. A burst of small commands fits, so it takes one round trip.</summary>
     private const long FirstBytes = 2 * 1024 * 1024;
 
-    /// <summary>A slow commit of a few bytes may have been a pause, which says nothing about the rate.</summary>
+    /// <summary>If syncs take long whatever their size, only large batches keep up with the commands.</summary>
     private const long LeastBytes = 256 * 1024;
 
     /// <summary>The window exceeds the most bytes that were ever under way by this factor at most.</summary>
@@ -28,10 +28,14 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     /// <summary>A busy disk can take longer than half of a short election timeout, however little it writes.</summary>
     private const long TargetMsMin = 500;
 
+    /// <summary>How long after the window was last full the estimate counts as the capacity, and not just as the load.</summary>
+    private const long TrustMs = 30_000;
+
     private readonly Queue<Batch> _batches = new();
     private double _bytesPerMs = double.PositiveInfinity;
     private long _provenBytes = FirstBytes;
     private long _progressAtMs;
+    private long _trustedUntilMs = long.MinValue;
 
     /// <summary>The last index that is committed and on this node's disk, so that it can be applied.</summary>
     public ulong Committed => Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
@@ -64,8 +68,8 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
         return bytes;
     }
 
-    /// <summary>How long the commit of so many bytes can be expected to take; 0 if no commit has been slow.</summary>
-    public double MsFor(long bytes) => bytes / _bytesPerMs;
+    /// <summary>How long the commit of so many bytes can be expected to take; 0 unless commits have lately been the limit.</summary>
+    public double MsFor(long bytes) => core.Clock.MonotonicMs < _trustedUntilMs ? bytes / _bytesPerMs : 0;
 
     /// <summary>The core has accepted a batch of calls that takes so much room.</summary>
     public void OnAppended(ulong lastIndex, long bytes)
@@ -74,6 +78,8 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
             _progressAtMs = core.Clock.MonotonicMs;
         Bytes += bytes;
         _batches.Enqueue(new Batch(lastIndex, bytes, core.Clock.MonotonicMs, Bytes, _progressAtMs));
+        if (Room == 0)
+            _trustedUntilMs = core.Clock.MonotonicMs + TrustMs;
     }
 
     /// <summary>Frees the room of the batches that can be applied, or of all if this node doesn't lead.</summary>
@@ -101,7 +107,10 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     private void Learn(in Batch batch, long nowMs)
     {
         double rate = (double)batch.BytesWithEarlier / Math.Max(1, nowMs - batch.EarlierSinceMs);
-        _bytesPerMs = nowMs - batch.AtMs > TargetMs ? rate : Math.Max(_bytesPerMs, rate);
+
+        // A slow commit of a few bytes was a pause, which says nothing about the rate.
+        bool isLimit = nowMs - batch.AtMs > TargetMs && batch.BytesWithEarlier >= LeastBytes / 2;
+        _bytesPerMs = isLimit ? rate : Math.Max(_bytesPerMs, rate);
         _provenBytes = Math.Max(_provenBytes, Growth * batch.BytesWithEarlier);
     }
 

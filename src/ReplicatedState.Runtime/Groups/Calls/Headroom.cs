@@ -22,7 +22,7 @@ internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost, C
     private long _lookedAtMs;
     private double _busyUntilMs;
 
-    /// <summary>Whether a voter lags that can catch up.</summary>
+    /// <summary>Whether a voter lags that is about as fast as the others.</summary>
     public bool IsKept { get; private set; }
 
     /// <summary>The number of commands that may follow now.</summary>
@@ -66,6 +66,8 @@ internal sealed class Headroom(NodeContext node, RaftCore core, CallCost cost, C
             return;
         if (_appended.Calls > 0)
             _entryBytes = _appended.Bytes / _appended.Calls;
+        if (!IsKept)
+            _busyUntilMs = 0;
         (_lookedAtMs, _appended, IsKept) = (nowMs, default, false);
         if (core.Role != RaftRole.Leader)
             _members.Clear();
