@@ -175,6 +175,7 @@ public sealed partial class SlowMachineTests
     public void A_pause_of_the_disk_does_not_get_a_large_command_refused_that_waits_for_the_machine(int bytesInPause)
     {
         TestCluster cluster = SlowCluster(3);
+        cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 10_000;
         cluster.Held.Hold(static name => name == "storage");
         TestCall paused = cluster.Leader.Command(Tally.Add(new string('c', bytesInPause), 1));
         cluster.RunFor(5000);
