@@ -7,13 +7,15 @@ using ReplicatedState.Client;
 //   --bytes      the size of a command                  --seconds    the length of the overload
 //   --link-mb    MB a second to each follower           --cancel-ms  when callers cancel their calls
 //   --queries    true: the calls are queries            --sudden     true: outside the overload, they are quick commands
+//   --instances  the number of overloaded instances     --spin       true: calls compute instead of sleeping
 //   --port       the first of six
 const int RowSeconds = 10;
 IConfiguration options = new ConfigurationBuilder().AddCommandLine(args).Build();
 int port = options.GetValue("port", 17_400);
+string[] instances = [.. Enumerable.Range(0, 1 + options.GetValue("instances", 1)).Select(static index => $"slow{index}")];
 if (options.GetValue<int?>("node") is { } ownIndex)
 {
-    await SlowNode.RunAsync(ownIndex, port, options["data"]!, options.GetValue<double?>("link-mb"));
+    await SlowNode.RunAsync(ownIndex, port, options["data"]!, instances, options.GetValue<double?>("link-mb"));
     return;
 }
 
@@ -24,14 +26,16 @@ int rows = options.GetValue("seconds", 60) / RowSeconds;
 byte[] ballast = new byte[options.GetValue("bytes", 0)];
 Random.Shared.NextBytes(ballast);
 (bool areQueries, bool isSudden) = (options.GetValue("queries", false), options.GetValue("sudden", false));
+bool spins = options.GetValue("spin", false);
 int calmRate = Math.Max(1, rate / 10);
 string[] addresses = SlowNode.Addresses(port);
 DirectoryInfo data = Directory.CreateTempSubdirectory("overload");
 SlowNode[] nodes = [.. Enumerable.Range(0, addresses.Length).Select(index => SlowNode.Start(index, data.FullName, args))];
 ReplicatedStateClient[] clusters = [.. Enumerable.Range(0, 5).Select(_ => Connect())];
-SlowWorkClient[] clients = [.. clusters.Select(static cluster => new SlowWorkClient(cluster.Machine()))];
-await Task.WhenAll(clients.Select(static client => client.TouchAsync().AsTask()));
-(SlowWorkClient bystander, clients) = (clients[0], clients[1..]);
+SlowWorkClient[] clients =
+    [.. clusters[1..].SelectMany(cluster => instances[1..].Select(instance => new SlowWorkClient(cluster.Machine(instance))))];
+(SlowWorkClient bystander, SlowWorkClient neighbour) = (new(clusters[0].Machine(instances[1])), new(clusters[0].Machine(instances[0])));
+await Task.WhenAll(clients.Append(bystander).Append(neighbour).Select(static client => client.TouchAsync().AsTask()));
 
 var outcomes = new Outcomes();
 int seconds = 0;
@@ -57,6 +61,8 @@ async Task CallAsync(SlowWorkClient client, bool isCalm)
         await client.TouchAsync(patience.Token);
     else if (areQueries)
         await client.SearchAsync(callMs, cancellationToken: patience.Token);
+    else if (spins)
+        await client.ComputeAsync(callMs, patience.Token);
     else
         await client.WorkAsync(callMs, ballast, patience.Token);
 }
@@ -69,6 +75,9 @@ async Task OfferAsync(int perSecond)
         while (calls < perSecond * clock.Elapsed.TotalSeconds)
             _ = outcomes.CountAsync(CallAsync(clients[calls++ % clients.Length], isCalm: perSecond == calmRate));
         for (; probes < clock.Elapsed.TotalSeconds; probes++)
-            _ = outcomes.TimeProbeAsync(() => areQueries ? bystander.TouchAsync().AsTask() : bystander.DoneAsync().AsTask());
+        {
+            _ = outcomes.Bystander.TimeAsync(() => areQueries ? bystander.TouchAsync().AsTask() : bystander.DoneAsync().AsTask());
+            _ = outcomes.Neighbour.TimeAsync(() => neighbour.TouchAsync().AsTask());
+        }
     }
 }

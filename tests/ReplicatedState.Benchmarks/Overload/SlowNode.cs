@@ -27,7 +27,7 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
     public static string[] Addresses(int port) => [.. Enumerable.Range(port, 3).Select(static each => $"127.0.0.1:{each}")];
 
     /// <summary>Runs the node until its input ends. It answers each line with its readiness.</summary>
-    public static async Task RunAsync(int index, int port, string data, double? linkMb)
+    public static async Task RunAsync(int index, int port, string data, string[] instances, double? linkMb)
     {
         // The first node leads, so only the others get a slow link.
         int bindPort = port + index;
@@ -38,13 +38,15 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
             .SetMinimumLevel(LogLevel.Error)
             .AddFilter(typeof(HealthCheckService).Namespace, LogLevel.None);
         builder.Configuration["consensus:peers"] = string.Join(',', Addresses(port).Select(static (address, i) => $"n{i}={address}"));
-        builder.AddReplicatedState(consensus =>
+        ReplicatedStateBuilder machines = builder.AddReplicatedState(consensus =>
         {
             (consensus.NodeId, consensus.BindAddr, consensus.HttpPort) = ($"n{index}", "127.0.0.1", 0);
             consensus.BindPort = bindPort;
             (consensus.Election.PriorityElection, consensus.Election.Priority) = (true, index == 0 ? 1 : 0);
             consensus.Storage.Path = Path.Combine(data, $"n{index}");
-        }).AddStateMachine<SlowWork>();
+        });
+        foreach (string instance in instances)
+            machines.AddStateMachine<SlowWork>(instance);
         await using WebApplication node = builder.Build();
         node.MapReplicatedState();
         await node.StartAsync();

@@ -16,6 +16,14 @@ public sealed partial class SlowWork
         _done++;
     }
 
+    /// <summary>Keeps a core busy for about so long.</summary>
+    [Command]
+    public void Compute(int milliseconds)
+    {
+        Thread.SpinWait(milliseconds * 25_000);
+        _done++;
+    }
+
     /// <summary>Takes no time.</summary>
     [Command]
     public void Touch() => _done++;
