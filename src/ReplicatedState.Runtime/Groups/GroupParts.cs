@@ -73,9 +73,9 @@ internal sealed class GroupParts
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
-        var window = new CommitWindow(node, Core);
-        Headroom = new Headroom(node, Core, Apply.Cost, window);
-        var queue = new CommandQueue(node, Core, Apply.Cost, window, Headroom, Completions);
+        var window = new CommitWindow(node, group.Id, Core, shard.Commits);
+        Lag = new VoterLag(Core, Apply, new Headroom(node), shard.Commits);
+        var queue = new CommandQueue(node, Core, Apply, window, Lag, services.Admission, Completions);
         Proposals = new Proposals(
             node,
             group,
@@ -89,7 +89,7 @@ internal sealed class GroupParts
             Payloads,
             queue,
             window,
-            Headroom,
+            Lag,
             waiters,
             Completions,
             Telemetry);
@@ -158,7 +158,8 @@ internal sealed class GroupParts
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, node.Heap, publish);
-        var idleness = new Idleness(node, Core, group.Id, Machine, Loans, Calls, Capture, Installation, Time, Reports, services.Peers);
+        var idleness = new Idleness(
+            node, Core, group.Id, Machine, Loans, Calls, queue, Capture, Installation, Time, Reports, services.Peers);
         Quiescence = new Quiescence(node, group.Id, Core, services.Heartbeats, idleness, statistics, Reports, CatchingUp, CommitWatch);
         var report = new StatusReport(
             node,
@@ -207,7 +208,7 @@ internal sealed class GroupParts
 
     public Proposals Proposals { get; }
 
-    public Headroom Headroom { get; }
+    public VoterLag Lag { get; }
 
     public PendingReads Reads { get; }
 

@@ -84,7 +84,7 @@ internal sealed partial class GroupReplica
         {
             Parts.Comparison.OnClaim(message);
             Parts.Succession.OnClaim(message.From, message.Applied.Index);
-            Parts.Headroom.OnClaim(message.From, message.Applied.Index);
+            Parts.Lag.OnClaim(message.From, message.Applied.Index);
         }
 
         _core.Step(message);
@@ -107,7 +107,7 @@ internal sealed partial class GroupReplica
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
         Parts.Succession.Look(_core.Status.Applied, nowMs);
-        Parts.Headroom.Look(nowMs);
+        Parts.Lag.Look(nowMs);
         Parts.Encoding.Compare();
         Parts.Comparison.Look(nowMs);
         Parts.Confirmation.Look(nowMs);
@@ -252,7 +252,7 @@ internal sealed partial class GroupReplica
             peer.Window.Release(Id);
         Parts.Incoming.EndWaits();
         Parts.Calls.Abandon(ReplyStatus.NodeStopped, why);
-        Parts.Proposals.Refuse(ReplyStatus.NodeStopped, why);
+        Parts.Proposals.Abandon(why);
         Parts.Operators.Abandon(why);
         _effects.Clear();
         Parts.Log.Close();

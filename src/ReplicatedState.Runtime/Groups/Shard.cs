@@ -45,6 +45,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         _groups = new ShardGroups(services, this, directory, handedOver);
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
         Workers = new ApplyWorkers(_node, services.Scheduler);
+        Commits = new CommitTurns(_node);
     }
 
     /// <inheritdoc/>
@@ -67,6 +68,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>The threads for long work on the groups' machines.</summary>
     public ApplyWorkers Workers { get; }
+
+    /// <summary>The limit on the groups' uncommitted bytes.</summary>
+    public CommitTurns Commits { get; }
 
     /// <summary>True if a group has posted mail to the storage thread in this turn.</summary>
     public bool HasPosted { get; set; }

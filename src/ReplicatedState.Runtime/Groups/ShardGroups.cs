@@ -41,6 +41,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             TickIfDue(now.MonotonicMs);
         foreach (GroupReplica group in _touched)
             group.Advance();
+        AdvanceWhileRoomLasts(now.MonotonicMs);
         Flush(now.MonotonicMs);
         bool more = false;
         bool hasEndedWait = false;
@@ -182,6 +183,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         }
 
         shard.Workers.OnTick(nowMs);
+        shard.Commits.OnTick(nowMs);
         if (_handOverUntilMs != long.MaxValue)
             HandOver(nowMs);
     }
@@ -251,6 +253,18 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         _touched.Add(group);
         if (group.Parts.Quiescence.IsQuiescent)
             group.Parts.Quiescence.MakeUpForSkippedTicks(_now.MonotonicMs);
+    }
+
+    /// <summary>Gives the room that commits have freed to the groups whose commands wait for it.</summary>
+    private void AdvanceWhileRoomLasts(long nowMs)
+    {
+        while (shard.Commits.Next(nowMs) is { } id)
+        {
+            if (Find(id) is not { } group)
+                continue;
+            Touch(group);
+            group.Advance();
+        }
     }
 
     /// <summary>Keeps the groups with more to apply for the next turn.</summary>

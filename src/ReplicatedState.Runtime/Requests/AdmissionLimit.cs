@@ -11,12 +11,19 @@ internal sealed class AdmissionLimit(int callsMax, long bytesMax)
     private int _watches;
     private long _commandBytes;
     private long _readBytes;
+    private long _queuedBytes;
 
     /// <summary>Calls under way, without watches.</summary>
     public int Calls => Volatile.Read(ref _calls);
 
     /// <summary>Watches under way.</summary>
     public int Watches => Volatile.Read(ref _watches);
+
+    /// <summary>Bytes of the commands that wait outside the logs of all groups.</summary>
+    public long QueuedBytes => Interlocked.Read(ref _queuedBytes);
+
+    /// <summary>Counts a waiting command, or, with a negative number, one that has left its queue.</summary>
+    public void AddQueued(long bytes) => Interlocked.Add(ref _queuedBytes, bytes);
 
     /// <summary>Admits a call; false if the limit is reached.</summary>
     /// <param name="kind">The call's kind.</param>

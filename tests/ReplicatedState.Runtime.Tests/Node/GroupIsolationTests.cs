@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Tests.Quiescence;
@@ -124,7 +125,9 @@ public sealed class GroupIsolationTests
     [Fact]
     public void Without_a_memory_limit_the_backlogs_of_all_groups_take_about_half_of_the_heap()
     {
-        TestCluster cluster = Started(1, machines: 10, node => node.Heap.LimitBytes = 20 * Mebibyte);
+        // The limit of a single shard would keep the commands out of the logs.
+        TestCluster cluster = Started(
+            1, machines: 10, node => (node.Heap.LimitBytes, node.Options) = (20 * Mebibyte, node.Options with { Shards = 10 }));
         TestNode node = cluster.Leader;
         node.Actors.Hold(static name => name == "storage");
 
@@ -139,6 +142,29 @@ public sealed class GroupIsolationTests
         node.Actors.Release();
         cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
         cluster.Execute(Large);
+    }
+
+    [Fact]
+    public void The_queues_of_all_groups_share_a_limit_and_leave_room_for_a_command_of_another()
+    {
+        TestCluster cluster = Started(1, machines: 11, node => node.Options = node.Options with { Raft = SlowCommitTests.Raft });
+        TestNode node = cluster.Leader;
+        AdmissionLimit admission = node.Running!.RunningParts.Admission;
+        node.Actors.Hold(static name => name == "storage");
+        for (int tick = 0; tick < 10; tick++)
+        {
+            for (int i = 0; i < 250; i++)
+                node.Command(Large, machine: cluster.Machines[1 + (i % 10)].Name);
+            cluster.RunFor(SlowCommitTests.Raft.TickMs);
+        }
+
+        Assert.InRange(admission.QueuedBytes, 63 * Mebibyte, 64 * Mebibyte);
+        TestCall other = node.Command(Large, machine: First);
+        cluster.RunFor(10);
+        node.Actors.Release();
+        cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
+
+        Assert.Equal((ReplyStatus.Ok, 0), (other.Status, admission.QueuedBytes));
     }
 
     [Theory]

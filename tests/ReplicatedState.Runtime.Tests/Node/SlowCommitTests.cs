@@ -13,7 +13,7 @@ public sealed class SlowCommitTests
     private const int OverloadSeconds = 30;
     private static readonly byte[] Command = Tally.Add(new string('a', 10_000), 1);
 
-    private static readonly RaftOptions Raft =
+    internal static readonly RaftOptions Raft =
         new() { HeartbeatIntervalMs = 100, ElectionTimeoutMinMs = 1000, ElectionTimeoutMaxMs = 2000 };
 
     [Theory]

@@ -17,14 +17,14 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// The worker reports back after applying for this long, or as long as its queries took, so that they can't starve the
     /// commands. A single command may take longer.
     /// </summary>
-    private const long SliceUsMax = 1_000;
+    public const long SliceUsMax = 1_000;
 
     private const int EntriesMax = 256;
     private const long EntryBytesMax = 1024 * 1024;
     private const int HeldBytesMax = 1024 * 1024;
-    private readonly List<NodeRequest> _postponed = [];
+    private readonly Queue<NodeRequest> _postponed = new();
     private readonly List<AppliedReply> _replies = [];
-    private readonly List<HeldAnswer> _held = [];
+    private readonly Queue<HeldAnswer> _held = new();
     private Entry[] _entries = [];
     private FrameBuffer? _bodies;
     private AppliedRun _applied;
@@ -44,12 +44,6 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     /// <summary>The time that the queries of the previous batch took, if the entries had to wait for them.</summary>
     public long EarlierQueriesUs { get; set; }
-
-    /// <summary>Queries that were run; the shard still has to send their replies.</summary>
-    public IReadOnlyList<HeldAnswer> Held => _held;
-
-    /// <summary>Lease queries that weren't run, because the held results were large already. A quorum's answers needn't be held.</summary>
-    public IReadOnlyList<NodeRequest> Postponed => _postponed;
 
     /// <summary>The entries that were applied.</summary>
     public AppliedRun Applied => _applied;
@@ -149,12 +143,21 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         }
     }
 
+    /// <summary>Takes a query that was run; the shard still has to send its reply.</summary>
+    public HeldAnswer? TakeHeld() => _held.TryDequeue(out HeldAnswer held) ? held : null;
+
+    /// <summary>Takes a lease query that wasn't run, because the held results were large. A quorum's answers needn't be held.</summary>
+    public NodeRequest? TakePostponed() => _postponed.TryDequeue(out NodeRequest? query) ? query : null;
+
     /// <summary>Gives the batches of queries back, with those that the worker didn't reach.</summary>
     public void ReturnReads(PendingReads reads)
     {
-        for (int at = 0; at < Reads.Count; at++)
-            reads.PutBack(Reads[at], answered: at < _readBatch ? Reads[at].Queries.Count : at == _readBatch ? _readQuery : 0);
-        Reads.Clear();
+        for (int at = Reads.Count - 1; at >= 0; at--)
+        {
+            ReadBatch batch = Reads[at];
+            Reads.RemoveAt(at); // first: if an allocation fails, the stopping node must not end its queries twice
+            reads.PutBack(batch, answered: at < _readBatch ? batch.Queries.Count : at == _readBatch ? _readQuery : 0);
+        }
     }
 
     /// <summary>The reply to a query that was run. Valid until the next <see cref="Clear"/>.</summary>
@@ -244,7 +247,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             else if (Bodies.Length < HeldBytesMax)
                 Hold(query, batch.Confirmed!.Value);
             else
-                _postponed.Add(query);
+                _postponed.Enqueue(query);
             AnsweredCount++;
             long now = clock.MonotonicUs;
             if (!isInPages)
@@ -259,7 +262,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     {
         int start = Bodies.Length;
         ReplyStatus status = queries.Run(query, Bodies, out string? code, out string? message, out ulong applied, out PagedResult? rest);
-        _held.Add(new HeldAnswer(query, read, status, code, message, applied, start, Bodies.Length - start, rest));
+        _held.Enqueue(new HeldAnswer(query, read, status, code, message, applied, start, Bodies.Length - start, rest));
     }
 
     private NodeRequest? NextQuery()

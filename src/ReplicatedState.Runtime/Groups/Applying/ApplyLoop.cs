@@ -35,6 +35,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private readonly SnapshotBacklog _backlog;
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
+    private readonly CallCost _cost = new();
     private readonly CallCost _queryCost = new();
     private ApplyPace _pace;
     private ApplyPace _queryPace;
@@ -71,8 +72,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// <summary>True if the last applied entry orders a hash of the state, before which nothing is applied. A hint elsewhere.</summary>
     public bool AwaitsStateHash { get; set; }
 
-    /// <summary>How long the machine needs for an entry.</summary>
-    public CallCost Cost { get; } = new();
+    /// <summary>How long an entry takes. On a worker, each slice also waits for the slices of other groups.</summary>
+    public double EntryUs => Math.Max(
+        1, _cost.AverageUs + (_machine.IsQuick ? 0 : _loans.HandOverCost.AverageUs * Math.Min(1, _cost.AverageUs / ApplyBatch.SliceUsMax)));
 
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
@@ -106,17 +108,18 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _pace.Count(_batch.Applied.Count + _batch.AnsweredCount, Math.Max(_batch.LongestStretchUs, _batch.LongestQueryUs), now);
         _queryPace.Count(_batch.AnsweredCount, _batch.LongestQueryUs, now);
 
-        // Queries and hand-overs count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
-        Cost.Count(_batch.Applied.Count, Math.Min(now - _lentAtUs, 2 * _batch.ApplyUs));
+        // Queries count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
+        _cost.Count(_batch.Applied.Count, _batch.ApplyUs + Math.Min(_batch.QueriesUs, _batch.ApplyUs));
+        _loans.HandOverCost.Count(1, now - _lentAtUs - _batch.ApplyUs - _batch.QueriesUs);
         _queryCost.Count(_batch.AnsweredCount, _batch.QueriesUs);
         _batch.Report(_waiters);
-        foreach (HeldAnswer held in _batch.Held)
+        while (_batch.TakeHeld() is { } held)
         {
             if (!_queries.TryRelease(held.Query, held.Read, _batch.ReplyOf(held), held.Rest))
                 _reads.Add(held.Query, ReadMode.Linearizable);
         }
 
-        foreach (NodeRequest query in _batch.Postponed)
+        while (_batch.TakePostponed() is { } query)
             _reads.Add(query, ReadMode.Linearizable);
         OnApplied(_batch.Applied);
         AwaitsStateHash |= _batch.Applied.OrdersStateHash;
@@ -228,7 +231,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
 
         Array.Clear(_window);
         _pace.Count(run.Count, longest, began);
-        Cost.Count(run.Count, now - began);
+        _cost.Count(run.Count, now - began);
         if (run.Count > 0)
             OnApplied(run);
         return (longest <= ApplyPace.StretchUsMax && !mayMigrate) || !HasMore;
@@ -250,7 +253,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// </summary>
     private void LendBatch()
     {
-        _batch.QueriesUsMax = Math.Max(LentQueriesUs, (long)Cost.AverageUs); // each batch applies an entry, however long that takes
+        _batch.QueriesUsMax = Math.Max(LentQueriesUs, (long)_cost.AverageUs); // each batch applies an entry, however long that takes
         if (!(_areEntriesNext && HasMore))
             _reads.TakeReady(_machine.Applied, queries: 1 + _queryCost.CallsWithin(_batch.QueriesUsMax), _batch.Reads);
 

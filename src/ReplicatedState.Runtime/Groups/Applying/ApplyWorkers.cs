@@ -22,6 +22,9 @@ internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
     /// <summary>The number of workers, busy or idle.</summary>
     public int Count => _all.Count;
 
+    /// <summary>The time that a slice of any group has lately waited for a worker, for a core, and for the shard afterwards.</summary>
+    public CallCost HandOverCost { get; } = new();
+
     /// <summary>Passes a worker to the callback, at once or in a later turn.</summary>
     public void Request(Action<ApplyWorker> take)
     {

@@ -1,6 +1,6 @@
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>The time that a machine has needed lately for an entry, or for a query. Owned by the shard.</summary>
+/// <summary>The time that an entry, a query or a hand-over has taken lately. Owned by the shard.</summary>
 internal sealed class CallCost
 {
     /// <summary>The average covers about so many calls. A single pause then has little weight, and is soon forgotten.</summary>

@@ -24,6 +24,9 @@ internal sealed class MachineLoans(ApplyWorkers workers, ClusterGroup group, Raf
     /// <summary>For how long the worker has been at one slice of commands and queries; 0 if it has none.</summary>
     public long CallMs => _lent is ApplyBatch && _worker is not null ? core.Clock.MonotonicMs - _lentAtMs : 0;
 
+    /// <inheritdoc cref="ApplyWorkers.HandOverCost"/>
+    public CallCost HandOverCost => workers.HandOverCost;
+
     /// <summary>Gives the worker a task together with the machine that was lent for it.</summary>
     public void GiveWithMachine(MachineTask task)
     {

@@ -11,7 +11,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// overload, the group would work only for such callers. A command that waits here can still be refused as not executed.
 /// </remarks>
 internal sealed class CommandQueue(
-    NodeContext node, RaftCore core, CallCost cost, CommitWindow window, Headroom headroom, Completions completions)
+    NodeContext node, RaftCore core, ApplyLoop apply, CommitWindow window, VoterLag lag, AdmissionLimit admission, Completions completions)
 {
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
@@ -29,11 +29,11 @@ internal sealed class CommandQueue(
     public int Count => _waiting.Count;
 
     /// <summary>Half an election timeout is far more than a commit takes, so the machine doesn't run out of entries.</summary>
-    private long BacklogMax => Math.Max(BacklogMin, cost.CallsWithin(node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2));
+    private long BacklogMax => Math.Max(BacklogMin, (long)(node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2 / apply.EntryUs));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
 
-    /// <summary>Leaves room for the large commands of other groups, which share the node's limit.</summary>
+    /// <summary>Leaves room for the large commands of other groups, which share the node's limit. All queues may take twice this.</summary>
     private long BytesMax => node.Options.PendingBytesMax / 4;
 
     /// <summary>Whether commands have had to wait for an election timeout, without a break of that length.</summary>
@@ -42,7 +42,8 @@ internal sealed class CommandQueue(
         core.Clock.MonotonicMs < _fullUntilMs && core.Clock.MonotonicMs - _fullSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>Names the stage at which most of the backlog waits.</summary>
-    private string Cause => headroom.IsKept ? "Commands arrive faster than the group can take them while a voter catches up."
+    private string Cause => lag.SlowsLeader ? "Commands arrive faster than the group can take them while a voter catches up."
+        : window.AwaitsTurn ? "The commands of all instances arrive faster than the disks or the network can commit them."
         : Backlog == 0 ? "Too many commands have arrived at once."
         : 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
             ? "Commands arrive faster than the disks or the network can commit them."
@@ -52,12 +53,13 @@ internal sealed class CommandQueue(
     public void Exchange(List<NodeRequest> commands)
     {
         (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
-        (long room, long roomBytes) = (backlogMax - backlog, window.Room);
         int wanted = _waiting.Count + commands.Count;
+        long wantedBytes = _bytes + CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands));
+        (long room, long roomBytes) = (backlogMax - backlog, window.RoomFor(wantedBytes));
 
         // A few at a time would take a sync each.
-        room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, headroom.Room);
-        if (!isLasting && _waiting.Count == 0 && wanted <= room && CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands)) <= roomBytes)
+        room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, lag.Room);
+        if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes)
             return;
 
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
@@ -70,7 +72,7 @@ internal sealed class CommandQueue(
             bool hasRoom = _waiting.Count < room && _bytes < roomBytes;
             if (command.Kind != RequestKind.Command)
                 commands[passed++] = command;
-            else if ((backlog > 0 && IsLate(command, backlog, isLasting ? window.Bytes : 0)) || !(hasRoom || Fits(command)))
+            else if ((backlog > 0 && IsLate(command, backlog, isLasting ? window.MsUntilCommitted(0) : 0)) || !(hasRoom || Fits(command)))
                 Refuse(command);
             else
                 Add(command);
@@ -89,13 +91,13 @@ internal sealed class CommandQueue(
     public void RefuseLate()
     {
         (long nowUs, bool isLasting, int kept) = (node.Clock.MonotonicUs, IsLasting, 0);
-        (long ahead, long bytesAhead) = (Backlog, window.Bytes);
+        (long ahead, long bytesAhead) = (Backlog, 0);
         for (int at = 0; at < _waiting.Count; at++)
         {
             NodeRequest command = _waiting[at];
-            long bytes = isLasting ? bytesAhead + CommitWindow.SizeOf(command) : 0;
+            long bytes = bytesAhead + CommitWindow.SizeOf(command);
             bool isCancelled = command.IsAbandoned;
-            if (!isCancelled && !IsLate(command, ahead, bytes))
+            if (!isCancelled && !IsLate(command, ahead, isLasting ? window.MsUntilCommitted(bytes) : 0))
             {
                 _waiting[kept++] = command;
                 if (isLasting && _patience.IsPatient(command, nowUs))
@@ -103,7 +105,7 @@ internal sealed class CommandQueue(
                 continue;
             }
 
-            _bytes -= command.Payload.Length;
+            CountBytes(-CommitWindow.SizeOf(command));
             if (isCancelled)
                 RefuseCancelled(command, nowUs);
             else
@@ -121,13 +123,25 @@ internal sealed class CommandQueue(
     }
 
     /// <summary>Small commands have a reserve, so that large ones don't shut them out.</summary>
-    private bool Fits(NodeRequest command) =>
-        _bytes == 0 || _bytes + command.Payload.Length <= (command.Payload.Length > AdmissionLimit.SmallBytesMax ? BytesMax : 2 * BytesMax);
+    private bool Fits(NodeRequest command)
+    {
+        long bytes = CommitWindow.SizeOf(command);
+        long bytesMax = command.Payload.Length > AdmissionLimit.SmallBytesMax ? BytesMax : 2 * BytesMax;
+        return _bytes == 0 || (_bytes + bytes <= bytesMax && admission.QueuedBytes + bytes <= 2 * bytesMax);
+    }
 
     private void Add(NodeRequest command)
     {
         _waiting.Add(command);
-        _bytes += command.Payload.Length;
+        CountBytes(CommitWindow.SizeOf(command));
+    }
+
+    private void CountBytes(long bytes)
+    {
+        if (bytes == 0)
+            return; // as in every turn of a follower
+        _bytes += bytes;
+        admission.AddQueued(bytes);
     }
 
     private void ReleaseNext(long room, long roomBytes, List<NodeRequest> commands)
@@ -137,20 +151,21 @@ internal sealed class CommandQueue(
             roomBytes -= CommitWindow.SizeOf(_patience.IsPatient(_waiting[oldest], nowUs) ? _waiting[oldest++] : _waiting[--newest]);
         Release(from: newest, _waiting.Count - newest, commands);
         Release(from: 0, oldest, commands);
+        if (room > 0 && _waiting.Count > 0)
+            window.AwaitRoom();
     }
 
     private void Release(int from, int count, List<NodeRequest> commands)
     {
         ReadOnlySpan<NodeRequest> released = CollectionsMarshal.AsSpan(_waiting).Slice(from, count);
         commands.InsertRange(0, released);
-        foreach (NodeRequest command in released)
-            _bytes -= command.Payload.Length;
+        CountBytes(-CommitWindow.SizeOf(released));
         _waiting.RemoveRange(from, count);
     }
 
-    /// <summary>Whether a command would miss its deadline after some commands to apply, or some bytes to commit.</summary>
-    private bool IsLate(NodeRequest command, long commands, long bytes) =>
-        core.Clock.MonotonicMs + (WaitMargin * Math.Max((commands + 1) * cost.AverageUs / 1000, window.MsFor(bytes))) >= command.DeadlineMs;
+    /// <summary>Whether a command would miss its deadline after some commands to apply, or some time for commits.</summary>
+    private bool IsLate(NodeRequest command, long commands, double commitMs) =>
+        core.Clock.MonotonicMs + (WaitMargin * Math.Max((commands + 1) * apply.EntryUs / 1000, commitMs)) >= command.DeadlineMs;
 
     private void NoteFull()
     {

@@ -5,56 +5,30 @@ using ReplicatedState.Runtime.Requests;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Limits the bytes that wait in a leader's log for their commit to what its disks and links move in a short time. Owned by the shard.
+/// Limits the bytes that wait in a leader's log for their commit, by the group's own limit and that of its shard. Owned by the shard.
 /// </summary>
-/// <remarks>
-/// Each commit gives a rate: the bytes of its batch and those ahead of it, over the time since the commit before those. A quick commit can
-/// only raise the estimate, because the load may have been too light to show more. A slow commit of many bytes replaces it.
-/// </remarks>
-internal sealed class CommitWindow(NodeContext node, RaftCore core)
+/// <remarks>The own limit is for a group whose commits are slower than the others', for example because its voters lag.</remarks>
+internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore core, CommitTurns turns)
 {
-    /// <summary>Until commits have shown more. A burst of small commands fits, so it takes one round trip.</summary>
-    private const long FirstBytes = 2 * 1024 * 1024;
-
-    /// <summary>If syncs take long whatever their size, only large batches keep up with the commands.</summary>
-    private const long LeastBytes = 256 * 1024;
-
-    /// <summary>The window exceeds the most bytes that were ever under way by this factor at most.</summary>
-    private const int Growth = 4;
-
     /// <summary>About what an entry takes besides its command.</summary>
     private const int HeaderBytes = 32;
 
-    /// <summary>A busy disk can take longer than half of a short election timeout, however little it writes.</summary>
-    private const long TargetMsMin = 500;
-
-    /// <summary>How long after the window was last full the estimate counts as the capacity, and not just as the load.</summary>
-    private const long TrustMs = 30_000;
-
     private readonly Queue<Batch> _batches = new();
-    private double _bytesPerMs = double.PositiveInfinity;
-    private long _provenBytes = FirstBytes;
-    private long _progressAtMs;
-    private long _trustedUntilMs = long.MinValue;
+    private readonly CommitLimit _own = new(node);
+    private readonly CommitLimit _shared = turns.Limit;
+
+    /// <summary>The part of the uncommitted bytes that counts in the shard's limit: the newest.</summary>
+    private long _sharedBytes;
+
+    private long _overdueAtMs;
 
     /// <summary>The last index that is committed and on this node's disk, so that it can be applied.</summary>
     public ulong Committed => Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
 
-    /// <summary>The bytes of the calls after <see cref="Committed"/>, as of the last <see cref="Update"/>.</summary>
-    public long Bytes { get; private set; }
+    /// <summary>Whether other groups have taken the room of the shard.</summary>
+    public bool AwaitsTurn => turns.IsInLine(group);
 
-    /// <summary>The bytes that may follow now. The last command may exceed them, so that one of any size passes.</summary>
-    public long Room
-    {
-        get
-        {
-            // A few commands at a time would take a sync each.
-            long bytesMax = (long)Math.Clamp(_bytesPerMs * TargetMs, LeastBytes, _provenBytes);
-            return bytesMax - Bytes >= bytesMax / 8 ? bytesMax - Bytes : 0;
-        }
-    }
-
-    private long TargetMs => Math.Max(TargetMsMin, node.Options.Raft.ElectionTimeoutMinMs / 2);
+    private long NowMs => core.Clock.MonotonicMs;
 
     /// <summary>The room that a call takes.</summary>
     public static long SizeOf(NodeRequest call) => HeaderBytes + call.Payload.Length;
@@ -68,18 +42,27 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
         return bytes;
     }
 
-    /// <summary>How long the commit of so many bytes can be expected to take; 0 unless commits have lately been the limit.</summary>
-    public double MsFor(long bytes) => core.Clock.MonotonicMs < _trustedUntilMs ? bytes / _bytesPerMs : 0;
+    /// <summary>The bytes that may follow now, if so many wait. The last command may exceed them, so that one of any size passes.</summary>
+    public long RoomFor(long wantedBytes) => Math.Min(_own.Room, turns.RoomFor(group, _own.Bytes, wantedBytes, NowMs));
+
+    /// <summary>Commands wait for room. If the shard's limit holds them up, the shard advances the group when its turn has come.</summary>
+    public void AwaitRoom()
+    {
+        if (_own.Room > 0)
+            turns.Join(group);
+    }
+
+    /// <summary>How long the uncommitted bytes and so many more take to commit; 0 unless commits have lately been the limit.</summary>
+    public double MsUntilCommitted(long moreBytes) =>
+        Math.Max(_own.MsFor(_own.Bytes + moreBytes, NowMs), _shared.MsFor(_shared.Bytes + moreBytes, NowMs));
 
     /// <summary>The core has accepted a batch of calls that takes so much room.</summary>
     public void OnAppended(ulong lastIndex, long bytes)
     {
-        if (_batches.Count == 0)
-            _progressAtMs = core.Clock.MonotonicMs;
-        Bytes += bytes;
-        _batches.Enqueue(new Batch(lastIndex, bytes, core.Clock.MonotonicMs, Bytes, _progressAtMs));
-        if (Room == 0)
-            _trustedUntilMs = core.Clock.MonotonicMs + TrustMs;
+        _batches.Enqueue(new Batch(lastIndex, bytes, _own.OnAppended(bytes, NowMs), _shared.OnAppended(bytes, NowMs)));
+        if (_sharedBytes == 0)
+            (turns.BusyGroups, _overdueAtMs) = (turns.BusyGroups + 1, NowMs + _shared.OverdueMs);
+        _sharedBytes += bytes;
     }
 
     /// <summary>Frees the room of the batches that can be applied, or of all if this node doesn't lead.</summary>
@@ -87,14 +70,30 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
     {
         if (_batches.Count == 0)
             return;
-        bool leads = core.Role == RaftRole.Leader;
-        ulong committed = leads ? Committed : ulong.MaxValue;
-        while (_batches.TryPeek(out Batch batch) && batch.LastIndex <= committed)
+        if (core.Role != RaftRole.Leader)
         {
-            Bytes -= _batches.Dequeue().Bytes;
-            if (leads)
-                Learn(batch, _progressAtMs = core.Clock.MonotonicMs);
+            Clear();
+            return;
         }
+
+        for (ulong committed = Committed; _batches.TryPeek(out Batch batch) && batch.LastIndex <= committed; _batches.Dequeue())
+        {
+            _own.Bytes -= batch.Bytes;
+            _own.OnCommitted(batch.Own, batch.Bytes, NowMs);
+            _shared.OnCommitted(batch.Shared, batch.Bytes, NowMs);
+            _overdueAtMs = NowMs + _shared.OverdueMs;
+        }
+
+        // A group that can't commit mustn't keep the room of the others.
+        ShareAtMost(NowMs < _overdueAtMs ? _own.Bytes : 0);
+    }
+
+    /// <summary>Frees the room of all batches.</summary>
+    public void Clear()
+    {
+        _batches.Clear();
+        _own.Bytes = 0;
+        ShareAtMost(0);
     }
 
     /// <summary>Frees the room that a burst has left.</summary>
@@ -104,15 +103,15 @@ internal sealed class CommitWindow(NodeContext node, RaftCore core)
             _batches.TrimExcess();
     }
 
-    private void Learn(in Batch batch, long nowMs)
+    private void ShareAtMost(long bytes)
     {
-        double rate = (double)batch.BytesWithEarlier / Math.Max(1, nowMs - batch.EarlierSinceMs);
-
-        // A slow commit of a few bytes was a pause, which says nothing about the rate.
-        bool isLimit = nowMs - batch.AtMs > TargetMs && batch.BytesWithEarlier >= LeastBytes / 2;
-        _bytesPerMs = isLimit ? rate : Math.Max(_bytesPerMs, rate);
-        _provenBytes = Math.Max(_provenBytes, Growth * batch.BytesWithEarlier);
+        if (_sharedBytes <= bytes)
+            return;
+        _shared.Bytes -= _sharedBytes - bytes;
+        _sharedBytes = bytes;
+        if (bytes == 0)
+            turns.BusyGroups--;
     }
 
-    private readonly record struct Batch(ulong LastIndex, long Bytes, long AtMs, long BytesWithEarlier, long EarlierSinceMs);
+    private readonly record struct Batch(ulong LastIndex, long Bytes, CommitLimit.Start Own, CommitLimit.Start Shared);
 }

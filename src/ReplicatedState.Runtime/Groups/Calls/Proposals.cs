@@ -25,7 +25,7 @@ internal sealed class Proposals(
     PayloadWriter payloads,
     CommandQueue queue,
     CommitWindow window,
-    Headroom headroom,
+    VoterLag lag,
     ProposalWaiters waiters,
     Completions completions,
     EntryTelemetry telemetry)
@@ -119,13 +119,11 @@ internal sealed class Proposals(
         }
     }
 
-    /// <summary>Refuses the calls that weren't proposed yet.</summary>
-    public void Refuse(ReplyStatus status, string why)
+    /// <summary>Refuses the calls that weren't proposed yet, and leaves the group's room to the others, because it ends.</summary>
+    public void Abandon(string why)
     {
-        queue.ReleaseAll(_arrived);
-        foreach (NodeRequest request in _arrived)
-            completions.Refuse(request, status, why);
-        _arrived.Clear();
+        Refuse(ReplyStatus.NodeStopped, why);
+        window.Clear();
     }
 
     /// <summary>Frees the room that a burst has left.</summary>
@@ -167,6 +165,14 @@ internal sealed class Proposals(
             return;
         _unknownAtMs = long.MaxValue;
         waiters.Abandon("Leadership was lost before the command was committed; whether it will be executed is not known.");
+    }
+
+    private void Refuse(ReplyStatus status, string why)
+    {
+        queue.ReleaseAll(_arrived);
+        foreach (NodeRequest request in _arrived)
+            completions.Refuse(request, status, why);
+        _arrived.Clear();
     }
 
     /// <summary>Whether the command's session has too many calls under way. Apply would refuse the command, so it gets no entry.</summary>
@@ -252,7 +258,7 @@ internal sealed class Proposals(
         Span<NodeRequest> calls = CollectionsMarshal.AsSpan(_arrived).Slice(from, count);
         long bytes = CommitWindow.SizeOf(calls);
         telemetry.OnAppended(result.FirstIndex, calls);
-        headroom.OnAppended(count, bytes);
+        lag.OnAppended(count, bytes);
         window.OnAppended(result.FirstIndex + (ulong)count - 1, bytes);
         for (int i = 0; i < count; i++)
         {

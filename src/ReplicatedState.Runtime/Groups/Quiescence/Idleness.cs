@@ -13,6 +13,7 @@ internal sealed class Idleness(
     GroupMachineSlot machine,
     MachineLoans loans,
     PendingCalls calls,
+    CommandQueue queue,
     SnapshotCapture capture,
     SnapshotInstallation installation,
     LogTime time,
@@ -30,7 +31,7 @@ internal sealed class Idleness(
             && (status.Role != RaftRole.Leader || (!time.IsEntryDueWithin(2 * periodMs) && AreFollowersSettled(status, nowMs)));
     }
 
-    private bool HasWork => !calls.IsEmpty || loans.IsBusy || capture.IsPending || installation.Reading is not null;
+    private bool HasWork => !calls.IsEmpty || queue.Count > 0 || loans.IsBusy || capture.IsPending || installation.Reading is not null;
 
     /// <summary>A replica waives its priority for every reason for which it couldn't serve as the leader.</summary>
     private bool IsSettled(in CoreStatus status) =>

@@ -1,0 +1,219 @@
+using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Quiescence;
+using ReplicatedState.Testing;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>One node leads many instances, which together get more commands than its links carry.</summary>
+public sealed class SharedCommitLimitTests
+{
+    private const int LinkBytesPerSecond = 1_000_000;
+    private const int Seconds = 20;
+
+    [Theory]
+    [InlineData(32, 10_000, 1)]
+    [InlineData(32, 10_000, 2)]
+    [InlineData(12, 200_000, 1)]
+    public void The_link_carries_the_commands_of_callers_that_still_wait(int instances, int bytes, int shards)
+    {
+        TestCluster cluster = BehindSlowLinks(instances, shards);
+        Flood(cluster, bytes, patienceMs: 2000, seconds: 10);
+
+        AssertLinkWasUsed(Flood(cluster, bytes, patienceMs: 2000), 0.8, 1);
+    }
+
+    [Theory]
+    [InlineData(32, 10_000)]
+    [InlineData(8, 200_000)]
+    public void Each_command_succeeds_or_is_not_executed_and_the_instances_get_equal_shares(int instances, int bytes)
+    {
+        TestCluster cluster = BehindSlowLinks(instances);
+        Flood(cluster, bytes, timeoutMs: 3000, seconds: 10);
+
+        List<Sent> sent = Flood(cluster, bytes, timeoutMs: 3000);
+        cluster.RunUntil(() => sent.TrueForAll(static each => each.Call.IsComplete));
+
+        AssertLinkWasUsed(sent, 0.85, 1.05);
+        Assert.All(sent, static each => Assert.Contains(each.Call.Status, new[] { ReplyStatus.Ok, ReplyStatus.Overloaded }));
+        int[] successes = [.. sent.GroupBy(static each => each.Instance).Select(static own => own.Count(static each => each.IsOk))];
+        Assert.InRange(successes.Min(), 0.7 * successes.Max(), successes.Max());
+        Assert.NotEqual(0, cluster.Leader.Log.Count("The commands of all instances arrive faster than the disks or the network"));
+    }
+
+    [Theory]
+    [InlineData(10, 600)]
+    [InlineData(50_000, 1400)]
+    public void Another_instance_does_not_wait_for_the_queues_of_the_flooded_ones(int bytes, int withinMs)
+    {
+        TestCluster cluster = BehindSlowLinks(32);
+        Flood(cluster, 10_000, seconds: 10);
+
+        TestCall call = cluster.Leader.Command(Command('b', bytes), machine: TestCluster.Machine);
+        cluster.RunUntil(() => call.IsComplete, withinMs);
+
+        Assert.Equal(ReplyStatus.Ok, call.Status);
+    }
+
+    [Fact]
+    public void A_voter_that_was_down_catches_up_over_a_full_link()
+    {
+        TestCluster cluster = BehindSlowLinks(8);
+        (TestNode leader, TestNode follower) = (cluster.Nodes[0], cluster.Nodes[2]);
+        follower.Kill();
+        Flood(cluster, 10_000, timeoutMs: 2000, seconds: 6);
+        follower.Start();
+
+        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.7, 0.9);
+        Flood(cluster, 10_000, timeoutMs: 2000);
+
+        Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 150);
+        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.85, 1);
+
+        static long AppliedBy(TestNode node) => node.Running!.Status.Groups.Sum(static group => (long)group.Applied);
+    }
+
+    [Fact]
+    public void A_burst_to_all_instances_of_distant_nodes_widens_the_limit_in_a_few_round_trips()
+    {
+        TestCluster cluster = Start(32);
+        cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 25_000;
+        byte[] command = Command('a', 10_000);
+
+        TestCall[] calls = [.. Enumerable.Range(0, 1500).Select(i => cluster.Leader.Command(command, machine: InstanceFor(cluster, i)))];
+        cluster.RunFor(4 * 50);
+
+        Assert.Equal(calls.Length, calls.Count(static call => call is { IsComplete: true, Status: ReplyStatus.Ok }));
+    }
+
+    [Fact]
+    public void An_instance_that_cannot_commit_holds_up_only_large_commands_of_others_and_not_for_long()
+    {
+        TestCluster cluster = WithStalledInstance();
+
+        TestCall small = cluster.Leader.Command(Command('b', 10_000), machine: TestCluster.Machine);
+        TestCall large = WaitingCommand(cluster);
+        Assert.Equal((true, false), (small.IsComplete, large.IsComplete));
+
+        cluster.RunUntil(() => large.IsComplete, withinMs: 2000);
+        Assert.Equal(ReplyStatus.Ok, large.Status);
+    }
+
+    [Fact]
+    public void A_retired_instance_leaves_its_room_and_its_place_in_the_line_to_the_others()
+    {
+        TestCluster cluster = WithStalledInstance();
+        cluster.Leader.Command(Command('b', 500_000), machine: InstanceFor(cluster, 1));
+        TestCall large = WaitingCommand(cluster);
+
+        foreach (int instance in (int[])[1, 0])
+        {
+            GroupReplica retired = cluster.Leader.Running!.RunningParts.Groups.Find(InstanceFor(cluster, instance))!;
+            retired.Shard.Post(ShardMail.EndGroup(retired));
+        }
+
+        cluster.RunUntil(() => large.IsComplete, withinMs: 10);
+        Assert.Equal(ReplyStatus.Ok, large.Status);
+    }
+
+    [Fact]
+    public void An_instance_that_loses_its_leadership_leaves_its_room_to_the_others()
+    {
+        TestCluster cluster = WithStalledInstance();
+        TestCall large = WaitingCommand(cluster);
+        GroupReplica deposed = cluster.Leader.Running!.RunningParts.Groups.Find(InstanceFor(cluster, 0))!;
+
+        deposed.Step(new Consensus.Message
+        {
+            Kind = Consensus.MessageKind.Heartbeat,
+            Group = deposed.Id,
+            From = cluster.Nodes[1].Running!.Status.Identity!.RaftId,
+            To = cluster.Nodes[0].Running!.Status.Identity!.RaftId,
+            Term = deposed.Status.Term + 1,
+        });
+
+        cluster.RunUntil(() => large.IsComplete, withinMs: 60);
+        Assert.Equal(ReplyStatus.Ok, large.Status);
+    }
+
+    private static byte[] Command(char letter, int bytes) => Tally.Add(new string(letter, bytes), 1);
+
+    /// <summary>The first machine gets no flood.</summary>
+    private static string InstanceFor(TestCluster cluster, int call) => cluster.Machines[1 + (call % (cluster.Machines.Count - 1))].Name;
+
+    private static void AssertLinkWasUsed(List<Sent> sent, double least, double most) =>
+        Assert.InRange(sent.Sum(static each => each.IsOk ? each.Bytes : 0.0) / Seconds / LinkBytesPerSecond, least, most);
+
+    private static TestCluster Start(int instances, int shards = 1)
+    {
+        TestCluster cluster = IdleCluster.Start(machines: 1 + instances, configure: node => node.Options = node.Options with
+        {
+            Shards = shards,
+            Raft = SlowCommitTests.Raft with { MayCampaign = node.Name == "n1" },
+            Advanced = new() { AutoSnapshot = false },
+        });
+        cluster.RunUntil(() => cluster.Machines.All(machine => cluster.Nodes[0].Leads(machine.Name)));
+        cluster.RunFor(500);
+        return cluster;
+    }
+
+    private static TestCluster BehindSlowLinks(int instances, int shards = 1)
+    {
+        TestCluster cluster = Start(instances, shards);
+        cluster.Network.TransmissionUs = static (_, bytes) => bytes * 1_000_000L / LinkBytesPerSecond;
+        return cluster;
+    }
+
+    /// <summary>The entries of one instance fill the limit, and reach no follower.</summary>
+    private static TestCluster WithStalledInstance()
+    {
+        TestCluster cluster = Start(2);
+        cluster.Network.Judge = static (_, _, _, frame) => frame.IndexOf("ssssssss"u8) >= 0 ? FrameFate.Lost : FrameFate.Arrives;
+        cluster.Leader.Command(Command('s', 2_500_000), machine: InstanceFor(cluster, 0));
+        cluster.RunFor(10);
+        return cluster;
+    }
+
+    private static TestCall WaitingCommand(TestCluster cluster)
+    {
+        cluster.RunFor(10);
+        TestCall call = cluster.Leader.Command(Command('b', 500_000), machine: TestCluster.Machine);
+        cluster.RunFor(100);
+        Assert.Equal(1, cluster.Leader.Group()!.QueuedCommands);
+        return call;
+    }
+
+    /// <summary>Sends four times what the slow links carry.</summary>
+    private static List<Sent> Flood(TestCluster cluster, int bytes, int timeoutMs = 30_000, int? patienceMs = null, int seconds = Seconds)
+    {
+        (TestNode leader, byte[] command, int stepMs) = (cluster.Leader, Command('a', bytes), bytes / (LinkBytesPerSecond / 1000));
+        List<Sent> sent = [];
+        for (int ms = 0; ms < seconds * 1000; ms += stepMs)
+        {
+            long deadlineMs = leader.Running!.RunningParts.Node.Clock.MonotonicMs + timeoutMs;
+            for (int i = 0; i < 4; i++)
+            {
+                string instance = InstanceFor(cluster, sent.Count);
+                sent.Add(new Sent(instance, bytes, leader.Command(command, deadlineMs, machine: instance)));
+            }
+
+            if (ms >= patienceMs)
+                sent.GetRange(4 * (ms - patienceMs.Value) / stepMs, 4).ForEach(static each => each.Cancel());
+            cluster.RunFor(stepMs);
+        }
+
+        if (patienceMs is not null)
+            sent.ForEach(static each => each.Cancel());
+        return sent;
+    }
+
+    private sealed record Sent(string Instance, int Bytes, TestCall Call)
+    {
+        public bool IsOk => Call is { IsComplete: true, Status: ReplyStatus.Ok, IsCancelled: false };
+
+        public void Cancel() => Call.IsCancelled |= !Call.IsComplete;
+    }
+}
