@@ -182,7 +182,7 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
             group.Tick(nowMs);
         }
 
-        shard.Workers.OnTick(nowMs);
+        shard.Workers.OnTick(nowMs, areCommandsQueued: services.Admission.QueuedBytes > 0);
         shard.Commits.OnTick(nowMs);
         if (_handOverUntilMs != long.MaxValue)
             HandOver(nowMs);

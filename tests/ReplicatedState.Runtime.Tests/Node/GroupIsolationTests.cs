@@ -145,7 +145,7 @@ public sealed class GroupIsolationTests
     }
 
     [Fact]
-    public void The_queues_of_all_groups_share_a_limit_and_leave_room_for_a_command_of_another()
+    public void The_queues_of_all_groups_share_a_limit_and_leave_room_for_a_burst_of_another()
     {
         TestCluster cluster = Started(1, machines: 11, node => node.Options = node.Options with { Raft = SlowCommitTests.Raft });
         TestNode node = cluster.Leader;
@@ -158,13 +158,14 @@ public sealed class GroupIsolationTests
             cluster.RunFor(SlowCommitTests.Raft.TickMs);
         }
 
-        Assert.InRange(admission.QueuedBytes, 63 * Mebibyte, 64 * Mebibyte);
-        TestCall other = node.Command(Large, machine: First);
+        Assert.InRange(admission.QueuedBytes, 78 * Mebibyte, 82 * Mebibyte);
+        TestCall[] burst = [.. Enumerable.Range(0, 80).Select(_ => node.Command(Large, machine: First))];
         cluster.RunFor(10);
         node.Actors.Release();
         cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
 
-        Assert.Equal((ReplyStatus.Ok, 0), (other.Status, admission.QueuedBytes));
+        Assert.All(burst, static call => Assert.Equal(ReplyStatus.Ok, call.Status));
+        Assert.Equal(0, admission.QueuedBytes);
     }
 
     [Theory]

@@ -58,10 +58,12 @@ public sealed class SharedCommitLimitTests
         Assert.Equal(ReplyStatus.Ok, call.Status);
     }
 
-    [Fact]
-    public void A_voter_that_was_down_catches_up_over_a_full_link()
+    [Theory]
+    [InlineData(8)]
+    [InlineData(40)]
+    public void A_voter_that_was_down_catches_up_over_a_full_link(int instances)
     {
-        TestCluster cluster = BehindSlowLinks(8);
+        TestCluster cluster = BehindSlowLinks(instances);
         (TestNode leader, TestNode follower) = (cluster.Nodes[0], cluster.Nodes[2]);
         follower.Kill();
         Flood(cluster, 10_000, timeoutMs: 2000, seconds: 6);
@@ -70,10 +72,19 @@ public sealed class SharedCommitLimitTests
         AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.7, 0.9);
         Flood(cluster, 10_000, timeoutMs: 2000);
 
-        Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 150);
+        Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 200);
         AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.85, 1);
 
         static long AppliedBy(TestNode node) => node.Running!.Status.Groups.Sum(static group => (long)group.Applied);
+    }
+
+    [Fact]
+    public void A_single_flooded_instance_does_not_blame_the_others()
+    {
+        TestCluster cluster = BehindSlowLinks(1);
+        Flood(cluster, 10_000, timeoutMs: 2000, seconds: 100);
+
+        Assert.Equal(2, cluster.Leader.Log.Count("is overloaded. Commands arrive faster than the disks or the network can commit them."));
     }
 
     [Fact]

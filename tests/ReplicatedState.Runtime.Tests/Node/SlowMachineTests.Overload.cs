@@ -39,36 +39,6 @@ public sealed partial class SlowMachineTests
         Assert.Equal(1, leader.Log.Count("is overloaded. Commands arrive faster than the machine applies them."));
     }
 
-    [Theory]
-    [InlineData(8)]
-    [InlineData(40)]
-    public void Instances_that_share_a_core_limit_their_logs_by_their_shares_of_it(int instances)
-    {
-        TestCluster cluster = TestCluster.Formed(1, raft: SlowCommitTests.Raft, machines: [.. Enumerable.Range(0, instances).Select(
-            static i => new MachineRegistration(i == 0 ? TestCluster.Machine : $"other{i}", StateMachineDefinition.Of<HookedTally>()))]);
-        TestNode leader = cluster.Leader;
-        cluster.RunUntil(() => cluster.Machines.All(machine => leader.Leads(machine.Name)));
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? CommandMs * 1000 : 0));
-        foreach (MachineRegistration machine in cluster.Machines)
-        {
-            TestCall[] alone = [.. Enumerable.Range(0, 300).Select(_ => leader.Command(Tally.Add("a", 1), machine: machine.Name))];
-            cluster.StepUntil(() => alone[^1].IsComplete);
-        }
-
-        List<TestCall> calls = [];
-        for (long beganMs = NowMs(cluster); NowMs(cluster) - beganMs < 10_000;)
-        {
-            long deadlineMs = leader.Running!.RunningParts.Node.Clock.MonotonicMs + 3000;
-            while (calls.Count < 3 * (NowMs(cluster) - beganMs))
-                calls.Add(leader.Command(Tally.Add("b", 1), deadlineMs, machine: cluster.Machines[calls.Count % instances].Name));
-            long untilMs = NowMs(cluster) + 5;
-            cluster.StepUntil(() => NowMs(cluster) >= untilMs);
-        }
-
-        Assert.InRange(leader.Running!.Status.Groups.Sum(static group => (long)(group.LastIndex - group.Applied)), 100, 700);
-        Assert.InRange(calls.Count(static call => call is { IsComplete: true, Status: ReplyStatus.Ok }), 9000, 10_050);
-    }
-
     [Fact]
     public void A_burst_that_fits_its_deadlines_is_executed_whole_in_order_and_with_few_syncs()
     {

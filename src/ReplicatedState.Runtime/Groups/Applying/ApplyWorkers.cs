@@ -61,8 +61,11 @@ internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
     }
 
     /// <summary>Adds a worker if groups wait in vain, and stops those that have been idle for long.</summary>
-    public void OnTick(long nowMs)
+    public void OnTick(long nowMs, bool areCommandsQueued)
     {
+        // Workers are also idle while commits pause, but the queued commands will compete for them again.
+        if (_all.Count - _idle.Count <= 1 && !areCommandsQueued)
+            HandOverCost.Fade();
         if (!_hasProgressed && _waiting.TryDequeue(out Action<ApplyWorker>? take))
             take(Start());
         _hasProgressed = false;

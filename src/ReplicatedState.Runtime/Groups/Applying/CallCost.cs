@@ -14,6 +14,9 @@ internal sealed class CallCost
     /// <summary>How many calls the machine can be expected to make in a time.</summary>
     public long CallsWithin(long timeUs) => (long)(timeUs / Math.Max(1, AverageUs));
 
+    /// <summary>Halves the average, because its cause has ended.</summary>
+    public void Fade() => AverageUs /= 2;
+
     /// <summary>Records that some calls were made.</summary>
     public void Count(int calls, long elapsedUs)
     {

@@ -33,17 +33,15 @@ internal sealed class CommandQueue(
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
 
-    /// <summary>Leaves room for the large commands of other groups, which share the node's limit. All queues may take twice this.</summary>
-    private long BytesMax => node.Options.PendingBytesMax / 4;
-
     /// <summary>Whether commands have had to wait for an election timeout, without a break of that length.</summary>
     /// <remarks>After a pause or a slow command, it takes some commits to correct the estimates. So they count fully only then.</remarks>
     private bool IsLasting =>
         core.Clock.MonotonicMs < _fullUntilMs && core.Clock.MonotonicMs - _fullSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
     /// <summary>Names the stage at which most of the backlog waits.</summary>
-    private string Cause => lag.SlowsLeader ? "Commands arrive faster than the group can take them while a voter catches up."
-        : window.AwaitsTurn ? "The commands of all instances arrive faster than the disks or the network can commit them."
+    private string Cause =>
+        lag.SlowsMachine || window.AwaitsVoter ? "Commands arrive faster than the group can take them while a voter catches up."
+        : window.AwaitsOthers ? "The commands of all instances arrive faster than the disks or the network can commit them."
         : Backlog == 0 ? "Too many commands have arrived at once."
         : 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
             ? "Commands arrive faster than the disks or the network can commit them."
@@ -122,12 +120,12 @@ internal sealed class CommandQueue(
             _waiting.TrimExcess();
     }
 
-    /// <summary>Small commands have a reserve, so that large ones don't shut them out.</summary>
+    /// <summary>A queue may take half of the room that all queues have left, so the flooded ones leave some for another.</summary>
     private bool Fits(NodeRequest command)
     {
-        long bytes = CommitWindow.SizeOf(command);
-        long bytesMax = command.Payload.Length > AdmissionLimit.SmallBytesMax ? BytesMax : 2 * BytesMax;
-        return _bytes == 0 || (_bytes + bytes <= bytesMax && admission.QueuedBytes + bytes <= 2 * bytesMax);
+        // Large commands leave a quarter of the node's limit to arriving ones. Small ones get more, so that large ones don't shut them out.
+        double nodeBytesMax = node.Options.PendingBytesMax * (command.Payload.Length > AdmissionLimit.SmallBytesMax ? 0.75 : 1.5);
+        return _bytes == 0 || _bytes + CommitWindow.SizeOf(command) <= (nodeBytesMax - admission.QueuedBytes) / 2;
     }
 
     private void Add(NodeRequest command)

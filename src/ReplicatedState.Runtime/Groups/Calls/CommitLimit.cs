@@ -26,14 +26,12 @@ internal sealed class CommitLimit(NodeContext node)
 
     private double _bytesPerMs = double.PositiveInfinity;
     private long _provenBytes = FirstBytes;
+    private long _committedBytes;
     private long _progressAtMs;
     private long _trustedUntilMs = long.MinValue;
 
     /// <summary>The bytes that wait for their commit.</summary>
     public long Bytes { get; set; }
-
-    /// <summary>All bytes that were committed.</summary>
-    public long CommittedBytes { get; private set; }
 
     /// <summary>The limit.</summary>
     public long BytesMax => (long)Math.Clamp(_bytesPerMs * TargetMs, LeastBytes, _provenBytes);
@@ -58,22 +56,22 @@ internal sealed class CommitLimit(NodeContext node)
         Bytes += bytes;
         if (Room == 0)
             _trustedUntilMs = nowMs + TrustMs;
-        return new Start(nowMs, CommittedBytes, _progressAtMs);
+        return new Start(nowMs, Bytes, _committedBytes, _progressAtMs);
     }
 
     /// <summary>Learns from the commit of a batch. The caller lowers <see cref="Bytes"/>.</summary>
     public void OnCommitted(in Start start, long bytes, long nowMs)
     {
-        (CommittedBytes, _progressAtMs) = (CommittedBytes + bytes, nowMs);
-        long movedBytes = CommittedBytes - start.CommittedBytes;
+        (_committedBytes, _progressAtMs) = (_committedBytes + bytes, nowMs);
+        long movedBytes = _committedBytes - start.CommittedBytes;
         double rate = (double)movedBytes / Math.Max(1, nowMs - start.ProgressAtMs);
 
         // A slow commit of a few bytes was a pause, which says nothing about the rate.
         bool isLimit = nowMs - start.AtMs > TargetMs && movedBytes >= LeastBytes / 2;
         _bytesPerMs = isLimit ? rate : Math.Max(_bytesPerMs, rate);
-        _provenBytes = Math.Max(_provenBytes, Growth * movedBytes);
+        _provenBytes = Math.Max(_provenBytes, Growth * Math.Min(start.Bytes, movedBytes));
     }
 
     /// <summary>How far the commits were when a batch was appended.</summary>
-    public readonly record struct Start(long AtMs, long CommittedBytes, long ProgressAtMs);
+    public readonly record struct Start(long AtMs, long Bytes, long CommittedBytes, long ProgressAtMs);
 }

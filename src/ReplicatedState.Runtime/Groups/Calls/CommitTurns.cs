@@ -30,7 +30,7 @@ internal sealed class CommitTurns(NodeContext node)
     public long RoomFor(GroupId group, long ownBytes, long wantedBytes, long nowMs)
     {
         // Groups with a light load share a reserve beyond the limit, so that they don't wait for the turns of flooded ones.
-        if (ownBytes + wantedBytes <= Limit.BytesMax / 8 / (BusyGroups + 1))
+        if (ownBytes + wantedBytes <= Limit.BytesMax / 8 / (BusyGroups + 1) && !IsInLine(group) && HeadroomAt(nowMs) > 0)
             return wantedBytes;
         return _line.Count == 0 || group == _served ? Math.Min(RoomAt(nowMs), Limit.BytesMax / (_line.Count + 1)) : 0;
     }
@@ -61,5 +61,7 @@ internal sealed class CommitTurns(NodeContext node)
             Headroom.Judge(nowMs);
     }
 
-    private long RoomAt(long nowMs) => Math.Min(Limit.Room, Headroom.RoomFor(Limit.MsFor(1, nowMs), nowMs));
+    private long RoomAt(long nowMs) => Math.Min(Limit.Room, HeadroomAt(nowMs));
+
+    private long HeadroomAt(long nowMs) => Headroom.RoomFor(Limit.MsFor(1, nowMs), nowMs);
 }

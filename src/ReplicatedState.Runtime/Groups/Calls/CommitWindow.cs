@@ -25,8 +25,11 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     /// <summary>The last index that is committed and on this node's disk, so that it can be applied.</summary>
     public ulong Committed => Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
 
-    /// <summary>Whether other groups have taken the room of the shard.</summary>
-    public bool AwaitsTurn => turns.IsInLine(group);
+    /// <summary>Whether commands wait because other groups have taken most of the shard's room.</summary>
+    public bool AwaitsOthers => turns.IsInLine(group) && _shared.Bytes > 2 * _sharedBytes;
+
+    /// <summary>Whether commands wait because the shard leaves room on its links for a voter that lags.</summary>
+    public bool AwaitsVoter => turns.IsInLine(group) && turns.Headroom.IsKept;
 
     private long NowMs => core.Clock.MonotonicMs;
 

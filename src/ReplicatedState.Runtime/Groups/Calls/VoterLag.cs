@@ -10,8 +10,8 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, Headroom machine,
     private long _entryBytes;
     private long _lookedAtMs;
 
-    /// <summary>Whether either headroom is kept.</summary>
-    public bool SlowsLeader => machine.IsKept || commits.Headroom.IsKept;
+    /// <summary>Whether the machine's headroom is kept.</summary>
+    public bool SlowsMachine => machine.IsKept;
 
     /// <summary>The number of commands that the machine's headroom lets follow now.</summary>
     public long Room => machine.RoomFor(ApplyMs, core.Clock.MonotonicMs);
