@@ -85,6 +85,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         if (group.CallMs > BehindMsMax)
             return $"The machine of group '{group.Name}' has been in one command or query for {group.CallMs / 1000} s.";
         ulong committed = Math.Max(group.Commit, group.LeaderCommit);
+        if (!group.HasCaughtUp && group.Applied >= committed)
+            return $"Group '{group.Name}' restores its state: it waits to learn from its leader how many entries are committed.";
         if (!group.HasCaughtUp)
             return $"Group '{group.Name}' restores its state: it has applied {group.Applied} of {committed} entries.";
         if (group.BehindMs > (committed > group.Applied + LagMax ? PauseMsMax : BehindMsMax))

@@ -242,7 +242,7 @@ public sealed partial class GroupMachine
         _effects.Commit(entry.Index, entry.LogTimeMs);
     }
 
-    private static uint ReadCommandId(ReadOnlyMemory<byte> command)
+    internal static uint ReadCommandId(ReadOnlyMemory<byte> command)
     {
         var reader = new MessagePackReader(command);
         return CallFormat.ReadHeader(ref reader, out _);

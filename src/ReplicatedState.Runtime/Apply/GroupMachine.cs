@@ -70,6 +70,9 @@ public sealed partial class GroupMachine
     /// <summary>That entry's log time in Unix milliseconds.</summary>
     public long LogTimeMs { get; private set; }
 
+    /// <summary>The id of that entry's command; null if it has none.</summary>
+    internal uint? AppliedCommandId { get; private set; }
+
     /// <summary>The chained hash of everything that was applied: equal on all replicas with equal <see cref="AppliedIndex"/>.</summary>
     public UInt128 ApplyHash => _hash.Value;
 
@@ -168,6 +171,7 @@ public sealed partial class GroupMachine
         AppliedIndex = entry.Index;
         AppliedTerm = entry.Term;
         LogTimeMs = entry.LogTimeMs;
+        AppliedCommandId = entry.Kind == EntryKind.Command ? commandId : null;
         _hash.Append(entry, commandId, reply);
         Checkpoints.Add(entry.Index, _hash.Value);
         _observer.OnApplied(entry.Index, entry.Term, reply.ToNodeReply(entry.Index, entry.Term, localMessage));

@@ -14,14 +14,18 @@ public sealed class LagTests
     [InlineData(1, 10_001, true)]
     public void Many_entries_may_wait_briefly_and_few_for_longer(ulong unapplied, long behindMs, bool isBehind)
     {
-        var group = new GroupStatus(
-            new GroupId(1), "kv", "kv", 1, RaftRole.Follower, RaftId.None, null, null, Term: 1, Commit: 7 + unapplied, Applied: 7,
-            1, 7 + unapplied, 0, 0, 0, 0, null, null, Configuration: null!, CommittedConfiguration: null!, [])
-        {
-            HasCaughtUp = true,
-            BehindMs = behindMs,
-        };
+        GroupStatus group = With(unapplied) with { HasCaughtUp = true, BehindMs = behindMs };
 
         Assert.Equal(isBehind, NodeHealth.LagOf(group) is not null);
     }
+
+    [Theory]
+    [InlineData(3, "it has applied 7 of 10 entries.")]
+    [InlineData(0, "it waits to learn from its leader how many entries are committed.")]
+    public void A_replica_that_has_not_caught_up_says_what_it_waits_for(ulong unapplied, string reason) =>
+        Assert.Equal($"Group 'kv' restores its state: {reason}", NodeHealth.LagOf(With(unapplied)));
+
+    private static GroupStatus With(ulong unapplied) => new(
+        new GroupId(1), "kv", "kv", 1, RaftRole.Follower, RaftId.None, null, null, Term: 1, Commit: 7 + unapplied, Applied: 7,
+        1, 7 + unapplied, 0, 0, 0, 0, null, null, Configuration: null!, CommittedConfiguration: null!, []);
 }

@@ -8,7 +8,7 @@ using ReplicatedState.Client;
 //   --link-mb    MB a second to each follower           --cancel-ms  when callers cancel their calls
 //   --queries    true: the calls are queries            --sudden     true: outside the overload, they are quick commands
 //   --instances  the number of overloaded instances     --spin       true: calls compute instead of sleeping
-//   --port       the first of six
+//   --burst      calls at once when the overload begins --port       the first of six
 const int RowSeconds = 10;
 IConfiguration options = new ConfigurationBuilder().AddCommandLine(args).Build();
 int port = options.GetValue("port", 17_400);
@@ -27,6 +27,7 @@ byte[] ballast = new byte[options.GetValue("bytes", 0)];
 Random.Shared.NextBytes(ballast);
 (bool areQueries, bool isSudden) = (options.GetValue("queries", false), options.GetValue("sudden", false));
 bool spins = options.GetValue("spin", false);
+int burst = options.GetValue("burst", 0);
 int calmRate = Math.Max(1, rate / 10);
 string[] addresses = SlowNode.Addresses(port);
 DirectoryInfo data = Directory.CreateTempSubdirectory("overload");
@@ -42,6 +43,8 @@ int seconds = 0;
 Console.WriteLine(Outcomes.Header);
 foreach (int offered in (int[])[calmRate, .. Enumerable.Repeat(rate, rows), .. Enumerable.Repeat(calmRate, rows)])
 {
+    for (; seconds > 0 && burst > 0; burst--)
+        _ = outcomes.CountAsync(CallAsync(clients[burst % clients.Length], isCalm: false));
     await OfferAsync(offered);
     bool[] areReady = await Task.WhenAll(nodes.Select(static node => node.IsReadyAsync()));
     Console.WriteLine(outcomes.NextRow(

@@ -15,13 +15,17 @@ public sealed class DistanceTests
     private static readonly RaftOptions Raft =
         new() { HeartbeatIntervalMs = 100, ElectionTimeoutMinMs = 1000, ElectionTimeoutMaxMs = 2000, SnapshotThreshold = 0 };
 
-    [Fact]
-    public void A_burst_of_ten_thousand_writes_takes_one_round_trip()
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(0, 2)]
+    public void A_burst_of_ten_thousand_writes_takes_one_round_trip_once_the_command_has_run(int earlierWrites, int roundTrips)
     {
         TestCluster cluster = Distant();
+        Write(cluster.Leader, earlierWrites);
+        cluster.RunFor(2 * RoundTripMs);
 
         TestCall[] calls = Write(cluster.Leader, 10_000);
-        cluster.RunFor(RoundTripMs + 5);
+        cluster.RunFor((roundTrips * RoundTripMs) + 5);
 
         Assert.Equal(calls.Length, calls.Count(IsDone));
     }

@@ -147,7 +147,8 @@ public sealed class GroupIsolationTests
     [Fact]
     public void The_queues_of_all_groups_share_a_limit_and_leave_room_for_a_burst_of_another()
     {
-        TestCluster cluster = Started(1, machines: 11, node => node.Options = node.Options with { Raft = SlowCommitTests.Raft });
+        TestCluster cluster = Started(
+            1, machines: 11, node => (node.Heap.LimitBytes, node.Options) = (1 << 30, node.Options with { Raft = SlowCommitTests.Raft }));
         TestNode node = cluster.Leader;
         AdmissionLimit admission = node.Running!.RunningParts.Admission;
         node.Actors.Hold(static name => name == "storage");

@@ -13,6 +13,7 @@ public sealed class RetriedCommandTests
 
     public RetriedCommandTests()
     {
+        _cluster.Leader.Command(Tally.Add("b", 1)); // few calls of a command enter the log before it has run once
         TestCall open = _cluster.Leader.OpenSession();
         _cluster.RunUntil(() => open.IsComplete);
         _session = open.Index;

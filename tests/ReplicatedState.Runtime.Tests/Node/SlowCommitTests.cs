@@ -78,6 +78,7 @@ public sealed class SlowCommitTests
     public void Commands_wait_outside_the_log_while_only_the_leader_has_not_synced()
     {
         TestCluster cluster = TestCluster.Formed(3, raft: Raft);
+        RunBurst(cluster, 1);
         cluster.Leader.Actors.Hold(static name => name == "storage");
 
         TestCall[] calls = Burst(cluster, 1000);
@@ -140,6 +141,7 @@ public sealed class SlowCommitTests
     {
         TestCluster cluster = TestCluster.Formed(3, raft: Raft);
         TestNode leader = cluster.Leader;
+        RunBurst(cluster, 1);
         cluster.Network.Judge = static (_, _, _, _) => Testing.FrameFate.Lost;
         TestCall[] calls = Burst(cluster, 1000);
         cluster.RunUntil(() => calls.All(static call => call.IsComplete));

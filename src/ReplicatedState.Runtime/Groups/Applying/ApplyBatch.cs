@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
@@ -25,6 +26,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private readonly Queue<NodeRequest> _postponed = new();
     private readonly List<AppliedReply> _replies = [];
     private readonly Queue<HeldAnswer> _held = new();
+    private readonly List<CommandCosts.Run> _runs = [];
     private Entry[] _entries = [];
     private FrameBuffer? _bodies;
     private AppliedRun _applied;
@@ -47,6 +49,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
 
     /// <summary>The entries that were applied.</summary>
     public AppliedRun Applied => _applied;
+
+    /// <summary>The time that they took, by command.</summary>
+    public ReadOnlySpan<CommandCosts.Run> Runs => CollectionsMarshal.AsSpan(_runs);
 
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
@@ -182,6 +187,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         Machine = null;
         Reads.Clear();
         _replies.Clear();
+        _runs.Clear();
         _held.Clear();
         _postponed.Clear();
         _bodies?.Dispose();
@@ -226,6 +232,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         {
             _applied.Add(_entries[_applied.Count]);
             long now = clock.MonotonicUs;
+            CountRun(machine.AppliedCommandId, now - began - ApplyUs);
             ApplyUs = now - began;
             LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);
             if (_applied.Count % ApplyLoop.StretchEntries == 0)
@@ -233,6 +240,14 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             if (now - began >= sliceUs || _applied.OrdersStateHash)
                 break;
         }
+    }
+
+    private void CountRun(uint? id, long elapsedUs)
+    {
+        if (_runs is [.., var last] && last.Id == id)
+            _runs[^1] = new CommandCosts.Run(id, last.Calls + 1, last.ElapsedUs + elapsedUs);
+        else
+            _runs.Add(new CommandCosts.Run(id, 1, elapsedUs));
     }
 
     /// <summary>Returns how long that took.</summary>

@@ -16,6 +16,9 @@ internal sealed class CommandQueue(
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
 
+    /// <summary>So many calls of a command enter the log before its time is known.</summary>
+    private const int UnknownMax = 64;
+
     /// <summary>A command needs this many times its expected wait, because the speeds vary.</summary>
     private const double WaitMargin = 1.25;
 
@@ -27,9 +30,6 @@ internal sealed class CommandQueue(
 
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
-
-    /// <summary>Half an election timeout is far more than a commit takes, so the machine doesn't run out of entries.</summary>
-    private long BacklogMax => Math.Max(BacklogMin, (long)(node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2 / apply.EntryUs));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
 
@@ -50,7 +50,7 @@ internal sealed class CommandQueue(
     /// <summary>Replaces the commands that have arrived with those whose turn it is.</summary>
     public void Exchange(List<NodeRequest> commands)
     {
-        (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
+        (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMaxBefore(commands), IsLasting);
         int wanted = _waiting.Count + commands.Count;
         long wantedBytes = _bytes + CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands));
         (long room, long roomBytes) = (backlogMax - backlog, window.RoomFor(wantedBytes));
@@ -118,6 +118,16 @@ internal sealed class CommandQueue(
     {
         if (_waiting.Capacity > BurstEnd.KeptItems)
             _waiting.TrimExcess();
+    }
+
+    /// <summary>The number of entries that the machine applies in a time, judged by the recent commands and by the next ones.</summary>
+    private long BacklogMaxBefore(List<NodeRequest> arrived)
+    {
+        // This is far more than a commit takes, so the machine doesn't run out of entries.
+        double timeUs = node.Options.Raft.ElectionTimeoutMinMs * 1000.0 / 2;
+        double nextUs = apply.Costs.SumUs(_waiting, timeUs / UnknownMax) + apply.Costs.SumUs(arrived, timeUs / UnknownMax);
+        double entryUs = Math.Max(apply.EntryUs, apply.WithHandOvers(nextUs / (_waiting.Count + arrived.Count)));
+        return Math.Max(BacklogMin, (long)(timeUs / entryUs));
     }
 
     /// <summary>A queue may take half of the room that all queues have left, so the flooded ones leave some for another.</summary>

@@ -9,9 +9,10 @@ namespace ReplicatedState.Runtime.Tests.Node.Harness;
 /// </summary>
 internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
 {
+    private static readonly byte[] Speak = Tally.Speak();
     private readonly Tally _tally = new() { Name = Manifest.Name };
 
-    /// <summary>Gets "apply", "query" or "write".</summary>
+    /// <summary>Gets "apply", "query" or "write", and "speak" after "apply" for that command.</summary>
     public static Action<string>? Hook { get; set; }
 
     public static StateMachineManifest Manifest { get; } = new("hooked", 1, 0x7A13, Tally.Manifest.Commands, [], Tally.Manifest.State);
@@ -31,6 +32,8 @@ internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
     public void Apply(ref MessagePackReader command, CommandContext context, ref MessagePackWriter reply)
     {
         Hook?.Invoke("apply");
+        if (command.Sequence.FirstSpan.SequenceEqual(Speak))
+            Hook?.Invoke("speak");
         _tally.Apply(ref command, context, ref reply);
     }
 
