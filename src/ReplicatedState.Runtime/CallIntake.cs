@@ -128,6 +128,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             using InvariantCultureScope culture = InvariantCultureScope.Enter();
             var command = new ReadOnlySequence<byte>(request.Payload.Memory);
             request.Since = definition.ValidateCommand(command, replica.LastStatus.BehaviorLevel);
+            request.CommandId = GroupMachine.ReadCommandId(request.Payload.Memory);
             return true;
         }
         catch (ConsensusException) when (replica.LastStatus.HaltReason is { } reason)

@@ -89,7 +89,6 @@ internal sealed class GroupParts
             Payloads,
             queue,
             window,
-            Lag,
             waiters,
             Completions,
             Telemetry);

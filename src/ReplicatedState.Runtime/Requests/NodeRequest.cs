@@ -51,6 +51,9 @@ public abstract class NodeRequest
     /// <summary>Commands: the machine version that has to be in effect, as the node found it when it admitted the call.</summary>
     internal int Since { get; set; }
 
+    /// <summary>The id of a command that the node has checked.</summary>
+    internal uint CommandId { get; set; }
+
     /// <summary>The limit that counts the payload's bytes, until it is released; null if none does.</summary>
     internal AdmissionLimit? ChargedTo { get; set; }
 

@@ -11,15 +11,23 @@ public sealed partial class SlowMachineTests
 
     [Theory]
     [InlineData(0, 64)]
-    [InlineData(1, 50)]
+    [InlineData(1, 65)]
     [InlineData(20, 50)]
     public void A_query_does_not_wait_for_a_burst_of_a_slow_command_after_many_quick_ones(int earlierCalls, int aheadMax)
     {
         TestCluster cluster = WithSlowCommand(3);
-        RunAll(cluster, Tally.Speak(), earlierCalls);
+        for (int i = 0; i < earlierCalls; i++)
+        {
+            // The machine is quick again, and the shard applies the slow command together with quick ones.
+            RunAll(cluster, Tally.Add("a", 1), 1000);
+            Send(cluster, Tally.Add("a", 1), 15);
+            RunAll(cluster, Tally.Speak(), 1);
+        }
+
         RunAll(cluster, Tally.Add("a", 1), 2000);
 
-        TestCall[] burst = [.. Enumerable.Range(0, 1000).Select(_ => cluster.Leader.Command(Tally.Speak()))];
+        TestCall[] burst = Send(cluster, Tally.Speak(), 1000);
+        Send(cluster, Tally.Add("a", 1), 10_000);
         cluster.StepUntil(() => burst[0].IsComplete);
         TestCall query = cluster.Leader.Query(Tally.TotalOf("a"));
         cluster.StepUntil(() => query.IsComplete);
@@ -43,6 +51,50 @@ public sealed partial class SlowMachineTests
         Assert.Equal(syncs, cluster.Leader.Store.Syncs - before);
     }
 
+    [Fact]
+    public void One_slow_command_among_quick_ones_does_not_make_the_later_ones_wait_for_a_commit()
+    {
+        TestCluster cluster = WithSlowCommand(1);
+        RunAll(cluster, Tally.Speak(), 5);
+        RunAll(cluster, Tally.Add("a", 1), 3000);
+        cluster.Held.Hold(static name => name == "storage");
+
+        foreach ((byte[] command, int count) in new[] { (Tally.Add("a", 1), 2000), (Tally.Speak(), 1), (Tally.Add("a", 1), 2000) })
+        {
+            Send(cluster, command, count);
+            cluster.RunFor(SlowCommitTests.Raft.TickMs);
+        }
+
+        Assert.Equal(4001UL, cluster.Leader.Group()!.LastIndex - cluster.Leader.Group()!.Applied);
+    }
+
+    [Fact]
+    public void Slow_commands_that_another_leader_has_replaced_take_no_room_when_the_node_leads_again()
+    {
+        TestCluster cluster = WithSlowCommand(3);
+        TestNode leader = cluster.Leader;
+        RunAll(cluster, Tally.Add("a", 1), 1);
+        cluster.Network.Isolate(leader.Address, cluster.Nodes.Select(static node => node.Address));
+        Send(cluster, Tally.Speak(), 100);
+        cluster.RunUntil(() => !leader.Leads() && cluster.HasOneLeader);
+        cluster.Network.Heal();
+        cluster.RunFor(1000);
+        Assert.Null(cluster.Leader.Carry(GroupOperationKind.TransferLeadership, leader.Name).Refusal);
+        cluster.RunUntil(() => leader.Leads() && cluster.IsSettled);
+        cluster.RunFor(100);
+        long before = leader.Store.Syncs;
+
+        RunAll(cluster, Tally.Add("a", 1), 100);
+
+        Assert.Equal(1, leader.Store.Syncs - before);
+    }
+
+    private static TestCall[] Send(TestCluster cluster, byte[] command, int count)
+    {
+        TestNode leader = cluster.Leader;
+        return [.. Enumerable.Range(0, count).Select(_ => leader.Command(command))];
+    }
+
     private static TestCluster WithSlowCommand(int size)
     {
         TestCluster cluster = TestCluster.Formed(
@@ -53,7 +105,7 @@ public sealed partial class SlowMachineTests
 
     private static void RunAll(TestCluster cluster, byte[] command, int count)
     {
-        TestCall[] calls = [.. Enumerable.Range(0, count).Select(_ => cluster.Leader.Command(command))];
+        TestCall[] calls = Send(cluster, command, count);
         cluster.StepUntil(() => calls is [] or [.., { IsComplete: true }]);
     }
 }

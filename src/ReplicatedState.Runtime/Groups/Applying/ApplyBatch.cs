@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
@@ -26,8 +25,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private readonly Queue<NodeRequest> _postponed = new();
     private readonly List<AppliedReply> _replies = [];
     private readonly Queue<HeldAnswer> _held = new();
-    private readonly List<CommandCosts.Run> _runs = [];
     private Entry[] _entries = [];
+    private (uint? CommandId, long ElapsedUs)[] _times = [];
     private FrameBuffer? _bodies;
     private AppliedRun _applied;
     private int _count;
@@ -50,8 +49,8 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <summary>The entries that were applied.</summary>
     public AppliedRun Applied => _applied;
 
-    /// <summary>The time that they took, by command.</summary>
-    public ReadOnlySpan<CommandCosts.Run> Runs => CollectionsMarshal.AsSpan(_runs);
+    /// <summary>The time that each of them took.</summary>
+    public ReadOnlySpan<(uint? CommandId, long ElapsedUs)> Times => _times.AsSpan(0, _applied.Count);
 
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
@@ -81,7 +80,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public void Load(GroupLog log, ulong from, ulong through, bool wantsReplies)
     {
         if (_entries.Length == 0)
-            _entries = new Entry[EntriesMax];
+            (_entries, _times) = (new Entry[EntriesMax], new (uint?, long)[EntriesMax]);
         int wanted = (int)Math.Min(EntriesMax, through + 1 - from);
         _count = log.Read(from, _entries.AsSpan(0, wanted), EntryBytesMax);
         Invariant.Holds(_count > 0, "committed entries can be read");
@@ -187,7 +186,6 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         Machine = null;
         Reads.Clear();
         _replies.Clear();
-        _runs.Clear();
         _held.Clear();
         _postponed.Clear();
         _bodies?.Dispose();
@@ -230,9 +228,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         long stretchBegan = began;
         while (_applied.Count < _count && machine.Apply(_entries[_applied.Count]))
         {
-            _applied.Add(_entries[_applied.Count]);
             long now = clock.MonotonicUs;
-            CountRun(machine.AppliedCommandId, now - began - ApplyUs);
+            _times[_applied.Count] = (machine.AppliedCommandId, now - began - ApplyUs);
+            _applied.Add(_entries[_applied.Count]);
             ApplyUs = now - began;
             LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);
             if (_applied.Count % ApplyLoop.StretchEntries == 0)
@@ -240,14 +238,6 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             if (now - began >= sliceUs || _applied.OrdersStateHash)
                 break;
         }
-    }
-
-    private void CountRun(uint? id, long elapsedUs)
-    {
-        if (_runs is [.., var last] && last.Id == id)
-            _runs[^1] = new CommandCosts.Run(id, last.Calls + 1, last.ElapsedUs + elapsedUs);
-        else
-            _runs.Add(new CommandCosts.Run(id, 1, elapsedUs));
     }
 
     /// <summary>Returns how long that took.</summary>

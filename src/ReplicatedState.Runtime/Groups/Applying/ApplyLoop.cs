@@ -60,6 +60,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _backlog = backlog;
         _batch = new ApplyBatch(queries, completions, node.Clock);
         _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
+        Costs = new CommandCosts(node);
         Through = applied;
     }
 
@@ -72,11 +73,12 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// <summary>True if the last applied entry orders a hash of the state, before which nothing is applied. A hint elsewhere.</summary>
     public bool AwaitsStateHash { get; set; }
 
-    /// <summary>How long the recent entries took on average.</summary>
-    public double EntryUs => WithHandOvers(_cost.AverageUs);
+    /// <summary>How long an entry takes. On a worker, each slice also waits for the slices of other groups.</summary>
+    public double EntryUs => Math.Max(
+        1, _cost.AverageUs + (_machine.IsQuick ? 0 : _loans.HandOverCost.AverageUs * Math.Min(1, _cost.AverageUs / ApplyBatch.SliceUsMax)));
 
-    /// <summary>How long each command takes, without hand-overs.</summary>
-    public CommandCosts Costs { get; } = new();
+    /// <summary>How long each command takes by itself.</summary>
+    public CommandCosts Costs { get; }
 
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
@@ -87,10 +89,6 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// <summary>True while committed entries can be applied. If the next one has left the cache, it is fetched first.</summary>
     public bool HasMore => !IsSuspended && !_machine.IsLent && !_machine.IsStopped && !AwaitsStateHash && _machine.Applied < Through
         && _log.Prefetch(_machine.Applied + 1);
-
-    /// <summary>Adds an entry's part of the waits to its own time. On a worker, each slice waits for those of other groups.</summary>
-    public double WithHandOvers(double entryUs) =>
-        Math.Max(1, entryUs + (_machine.IsQuick ? 0 : _loans.HandOverCost.AverageUs * Math.Min(1, entryUs / ApplyBatch.SliceUsMax)));
 
     /// <summary>Entries up to an index are committed.</summary>
     public void Extend(ulong through) => Through = Math.Max(Through, through);
@@ -117,8 +115,8 @@ internal sealed partial class ApplyLoop : IApplyObserver
         // Queries count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
         _cost.Count(_batch.Applied.Count, _batch.ApplyUs + Math.Min(_batch.QueriesUs, _batch.ApplyUs));
         _loans.HandOverCost.Count(1, now - _lentAtUs - _batch.ApplyUs - _batch.QueriesUs);
-        foreach (CommandCosts.Run run in _batch.Runs)
-            Costs.Count(run);
+        foreach ((uint? commandId, long elapsedUs) in _batch.Times)
+            Costs.OnApplied(commandId, elapsedUs);
         _queryCost.Count(_batch.AnsweredCount, _batch.QueriesUs);
         _batch.Report(_waiters);
         while (_batch.TakeHeld() is { } held)
@@ -226,18 +224,16 @@ internal sealed partial class ApplyLoop : IApplyObserver
             int wanted = (int)Math.Min(StretchEntries, Through - _machine.Applied);
             int count = _log.Read(_machine.Applied + 1, _window.AsSpan(0, wanted), long.MaxValue);
             Invariant.Holds(count > 0, "committed entries can be read");
-            (long stretchBegan, int before) = (now, run.Count);
+            long stretchBegan = now;
             for (int i = 0; i < count && !AwaitsStateHash && !(mayMigrate = MayMigrate(_window[i])) && _machine.Apply(_window[i]); i++)
             {
                 run.Add(_window[i]);
                 AwaitsStateHash = run.OrdersStateHash;
+                (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
+                Costs.OnApplied(_machine.Owned.Machine.AppliedCommandId, now - entryBegan);
             }
 
-            now = _node.Clock.MonotonicUs;
             longest = Math.Max(longest, now - stretchBegan);
-
-            // A slow machine moves to the worker, which times each entry.
-            Costs.Count(new CommandCosts.Run(_machine.Owned.Machine.AppliedCommandId, run.Count - before, now - stretchBegan));
         }
 
         Array.Clear(_window);

@@ -11,6 +11,9 @@ internal sealed class CallCost
     /// <summary>The moving average; 0 before the first call.</summary>
     public double AverageUs { get; private set; }
 
+    /// <summary>Whether a call was counted.</summary>
+    public bool IsKnown => _calls > 0;
+
     /// <summary>How many calls the machine can be expected to make in a time.</summary>
     public long CallsWithin(long timeUs) => (long)(timeUs / Math.Max(1, AverageUs));
 

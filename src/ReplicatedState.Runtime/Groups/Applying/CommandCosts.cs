@@ -1,40 +1,89 @@
 using System.Runtime.InteropServices;
-using ReplicatedState.Runtime.Apply;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>The time that each of a machine's commands has taken lately, by its id. Owned by the shard.</summary>
+/// <summary>The time that each of a machine's commands has taken lately, and the work in a leader's log. Owned by the shard.</summary>
 /// <remarks>An average of all entries would let a burst of a slow command enter the log whole, after a time of quick ones.</remarks>
-internal sealed class CommandCosts
+internal sealed class CommandCosts(NodeContext node)
 {
-    /// <summary>A queue can hold thousands of calls, and is judged in every turn.</summary>
-    private const int Samples = 16;
+    /// <summary>So many calls of a command enter the log before its time is known.</summary>
+    private const int UnknownMax = 64;
 
-    private readonly Dictionary<uint, CallCost> _byId = [];
+    private readonly Dictionary<uint, Command> _byId = [];
+    private bool _hasProposed;
 
-    /// <summary>Records that some entries were applied. Those without a command have no id.</summary>
-    public void Count(in Run run)
+    /// <summary>The most work in the log. That is far more than a commit takes, so the machine doesn't run out of entries.</summary>
+    public double BacklogUsMax => node.Options.Raft.ElectionTimeoutMinMs * 1000.0 / 2;
+
+    /// <summary>The expected time of the commands that this leader has proposed and not applied yet.</summary>
+    public double BacklogUs
     {
-        if (run.Id is { } id)
-            (CollectionsMarshal.GetValueRefOrAddDefault(_byId, id, out _) ??= new CallCost()).Count(run.Calls, run.ElapsedUs);
-    }
-
-    /// <summary>Estimates the time of validated calls from a sample of them.</summary>
-    /// <param name="calls">The calls.</param>
-    /// <param name="unknownUs">The time to assume for a command that hasn't run yet.</param>
-    public double SumUs(List<NodeRequest> calls, double unknownUs)
-    {
-        (int samples, double sumUs) = (Math.Min(Samples, calls.Count), 0);
-        for (int i = 0; i < samples; i++)
+        get
         {
-            if (calls[i * calls.Count / samples] is { Kind: RequestKind.Command } command)
-                sumUs += _byId.GetValueOrDefault(GroupMachine.ReadCommandId(command.Payload.Memory))?.AverageUs ?? unknownUs;
+            double us = 0;
+            foreach (Command command in _byId.Values)
+                us += command.Unapplied * UsOf(command);
+            return us;
         }
-
-        return sumUs * calls.Count / Math.Max(1, samples);
     }
 
-    /// <summary>Consecutive entries, counted for one command.</summary>
-    public readonly record struct Run(uint? Id, int Calls, long ElapsedUs);
+    private double UnknownUs => BacklogUsMax / UnknownMax;
+
+    /// <summary>The expected time of a call.</summary>
+    public double UsOf(NodeRequest call) => call.Kind == RequestKind.Command ? UsOf(Find(call.CommandId)) : 0;
+
+    /// <summary>The expected time of some calls.</summary>
+    public double UsOf(ReadOnlySpan<NodeRequest> calls)
+    {
+        double us = 0;
+        foreach (NodeRequest call in calls)
+            us += UsOf(call);
+        return us;
+    }
+
+    /// <summary>Calls have entered the log.</summary>
+    public void OnAppended(ReadOnlySpan<NodeRequest> calls)
+    {
+        _hasProposed = true;
+        foreach (NodeRequest call in calls)
+        {
+            if (call.Kind == RequestKind.Command)
+                Find(call.CommandId).Unapplied++;
+        }
+    }
+
+    /// <summary>An entry was applied. One without a command has no id.</summary>
+    public void OnApplied(uint? id, long elapsedUs)
+    {
+        if (id is null)
+            return;
+        Command command = Find(id.Value);
+
+        // The first call may have waited for the compiler.
+        command.Cost.Count(1, command.Cost.IsKnown ? elapsedUs : Math.Min(elapsedUs, (long)UnknownUs));
+        command.Unapplied = Math.Max(0, command.Unapplied - 1);
+    }
+
+    /// <summary>Forgets the backlog, because another leader may replace its entries.</summary>
+    public void ForgetBacklog()
+    {
+        if (!_hasProposed)
+            return;
+        _hasProposed = false;
+        foreach (Command command in _byId.Values)
+            command.Unapplied = 0;
+    }
+
+    private double UsOf(Command command) => command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs;
+
+    private Command Find(uint id) => CollectionsMarshal.GetValueRefOrAddDefault(_byId, id, out _) ??= new Command();
+
+    private sealed class Command
+    {
+        public CallCost Cost { get; } = new();
+
+        public int Unapplied { get; set; }
+    }
 }

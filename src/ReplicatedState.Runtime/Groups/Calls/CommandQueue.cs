@@ -16,9 +16,6 @@ internal sealed class CommandQueue(
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
 
-    /// <summary>So many calls of a command enter the log before its time is known.</summary>
-    private const int UnknownMax = 64;
-
     /// <summary>A command needs this many times its expected wait, because the speeds vary.</summary>
     private const double WaitMargin = 1.25;
 
@@ -30,6 +27,9 @@ internal sealed class CommandQueue(
 
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
+
+    /// <summary>The average of all entries includes what the commands' own times don't: queries, timers and the waits for a core.</summary>
+    private long BacklogMax => Math.Max(BacklogMin, (long)(apply.Costs.BacklogUsMax / apply.EntryUs));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
 
@@ -50,14 +50,16 @@ internal sealed class CommandQueue(
     /// <summary>Replaces the commands that have arrived with those whose turn it is.</summary>
     public void Exchange(List<NodeRequest> commands)
     {
-        (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMaxBefore(commands), IsLasting);
-        int wanted = _waiting.Count + commands.Count;
-        long wantedBytes = _bytes + CommitWindow.SizeOf(CollectionsMarshal.AsSpan(commands));
+        ReadOnlySpan<NodeRequest> arrived = CollectionsMarshal.AsSpan(commands);
+        (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
+        (int wanted, long wantedBytes) = (_waiting.Count + arrived.Length, _bytes + CommitWindow.SizeOf(arrived));
         (long room, long roomBytes) = (backlogMax - backlog, window.RoomFor(wantedBytes));
+        double roomUs = apply.Costs.BacklogUsMax - apply.Costs.BacklogUs;
 
         // A few at a time would take a sync each.
         room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, lag.Room);
-        if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes)
+        roomUs = roomUs < apply.Costs.BacklogUsMax / 8 ? 0 : roomUs;
+        if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes && apply.Costs.UsOf(arrived) < roomUs)
             return;
 
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
@@ -77,13 +79,29 @@ internal sealed class CommandQueue(
         }
 
         commands.RemoveRange(passed, commands.Count - passed);
-        ReleaseNext(room, roomBytes, commands);
+        ReleaseNext(room, roomBytes, roomUs, commands);
         if (_waiting.Count > 0)
             NoteFull();
     }
 
+    /// <summary>The core has accepted a batch of calls.</summary>
+    public void OnAppended(ulong lastIndex, ReadOnlySpan<NodeRequest> calls)
+    {
+        long bytes = CommitWindow.SizeOf(calls);
+        lag.OnAppended(calls.Length, bytes);
+        window.OnAppended(lastIndex, bytes);
+        apply.Costs.OnAppended(calls);
+    }
+
     /// <summary>Puts all waiting commands in front of those that have arrived.</summary>
     public void ReleaseAll(List<NodeRequest> commands) => Release(from: 0, _waiting.Count, commands);
+
+    /// <summary>The same if this node doesn't lead, or hands its leadership over.</summary>
+    public void StepDown(List<NodeRequest> commands)
+    {
+        ReleaseAll(commands);
+        apply.Costs.ForgetBacklog();
+    }
 
     /// <summary>Refuses the commands that were cancelled, or that wouldn't be applied before their deadlines.</summary>
     public void RefuseLate()
@@ -120,16 +138,6 @@ internal sealed class CommandQueue(
             _waiting.TrimExcess();
     }
 
-    /// <summary>The number of entries that the machine applies in a time, judged by the recent commands and by the next ones.</summary>
-    private long BacklogMaxBefore(List<NodeRequest> arrived)
-    {
-        // This is far more than a commit takes, so the machine doesn't run out of entries.
-        double timeUs = node.Options.Raft.ElectionTimeoutMinMs * 1000.0 / 2;
-        double nextUs = apply.Costs.SumUs(_waiting, timeUs / UnknownMax) + apply.Costs.SumUs(arrived, timeUs / UnknownMax);
-        double entryUs = Math.Max(apply.EntryUs, apply.WithHandOvers(nextUs / (_waiting.Count + arrived.Count)));
-        return Math.Max(BacklogMin, (long)(timeUs / entryUs));
-    }
-
     /// <summary>A queue may take half of the room that all queues have left, so the flooded ones leave some for another.</summary>
     private bool Fits(NodeRequest command)
     {
@@ -152,15 +160,24 @@ internal sealed class CommandQueue(
         admission.AddQueued(bytes);
     }
 
-    private void ReleaseNext(long room, long roomBytes, List<NodeRequest> commands)
+    private void ReleaseNext(long room, long roomBytes, double roomUs, List<NodeRequest> commands)
     {
-        (long nowUs, int oldest, int newest) = (node.Clock.MonotonicUs, 0, _waiting.Count);
-        for (; room > 0 && roomBytes > 0 && oldest < newest; room--)
-            roomBytes -= CommitWindow.SizeOf(_patience.IsPatient(_waiting[oldest], nowUs) ? _waiting[oldest++] : _waiting[--newest]);
+        (long nowUs, long backlog, int oldest, int newest) = (node.Clock.MonotonicUs, Backlog, 0, _waiting.Count);
+        while (oldest < newest && room > 0 && (roomUs > 0 || backlog < BacklogMin))
+        {
+            if (roomBytes <= 0)
+            {
+                window.AwaitRoom();
+                break;
+            }
+
+            NodeRequest next = _patience.IsPatient(_waiting[oldest], nowUs) ? _waiting[oldest++] : _waiting[--newest];
+            (room, backlog) = (room - 1, backlog + 1);
+            (roomBytes, roomUs) = (roomBytes - CommitWindow.SizeOf(next), roomUs - apply.Costs.UsOf(next));
+        }
+
         Release(from: newest, _waiting.Count - newest, commands);
         Release(from: 0, oldest, commands);
-        if (room > 0 && _waiting.Count > 0)
-            window.AwaitRoom();
     }
 
     private void Release(int from, int count, List<NodeRequest> commands)

@@ -25,7 +25,6 @@ internal sealed class Proposals(
     PayloadWriter payloads,
     CommandQueue queue,
     CommitWindow window,
-    VoterLag lag,
     ProposalWaiters waiters,
     Completions completions,
     EntryTelemetry telemetry)
@@ -69,7 +68,7 @@ internal sealed class Proposals(
         bool leads = core.Role == RaftRole.Leader;
         bool stays = leads && core.Status.TransferTarget.IsNone;
         if (!stays)
-            queue.ReleaseAll(_arrived);
+            queue.StepDown(_arrived);
         IsPaused = _pause.Holds(_arrived.Count);
         if (IsPaused || _arrived.Count + queue.Count == 0)
             return;
@@ -256,10 +255,8 @@ internal sealed class Proposals(
         }
 
         Span<NodeRequest> calls = CollectionsMarshal.AsSpan(_arrived).Slice(from, count);
-        long bytes = CommitWindow.SizeOf(calls);
         telemetry.OnAppended(result.FirstIndex, calls);
-        lag.OnAppended(count, bytes);
-        window.OnAppended(result.FirstIndex + (ulong)count - 1, bytes);
+        queue.OnAppended(result.FirstIndex + (ulong)count - 1, calls);
         for (int i = 0; i < count; i++)
         {
             _arrived[from + i].ReleasePayload();
