@@ -21,6 +21,17 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void Instances_notice_within_a_few_calls_that_their_command_has_become_slow()
+    {
+        TestCluster cluster = SlowInstances(40, earlierCommandMs: 0);
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? SlowCommandMs * 1000 : 0));
+
+        FloodAll(cluster, commandMs: SlowCommandMs);
+
+        Assert.InRange(BacklogOfAll(cluster), 40, 5 * 40);
+    }
+
+    [Fact]
     public void A_pause_of_the_disk_does_not_let_the_queues_of_all_instances_into_their_logs()
     {
         TestCluster cluster = SlowInstances(40);
@@ -57,13 +68,13 @@ public sealed partial class SlowMachineTests
     }
 
     /// <summary>Each instance has learnt the cost of its commands while it had the core to itself.</summary>
-    private static TestCluster SlowInstances(int instances)
+    private static TestCluster SlowInstances(int instances, int earlierCommandMs = CommandMs)
     {
         TestCluster cluster = TestCluster.Formed(1, raft: SlowCommitTests.Raft, machines: [.. Enumerable.Range(0, instances).Select(
             static i => new MachineRegistration(i == 0 ? TestCluster.Machine : $"other{i}", StateMachineDefinition.Of<HookedTally>()))]);
         TestNode leader = cluster.Leader;
         cluster.RunUntil(() => cluster.Machines.All(machine => leader.Leads(machine.Name)));
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? CommandMs * 1000 : 0));
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? earlierCommandMs * 1000 : 0));
         foreach (MachineRegistration machine in cluster.Machines)
         {
             TestCall[] alone = [.. Enumerable.Range(0, 300).Select(_ => leader.Command(Tally.Add("a", 1), machine: machine.Name))];
@@ -74,13 +85,13 @@ public sealed partial class SlowMachineTests
     }
 
     /// <summary>Sends three times what the core applies, for ten seconds.</summary>
-    private static List<TestCall> FloodAll(TestCluster cluster)
+    private static List<TestCall> FloodAll(TestCluster cluster, int commandMs = CommandMs)
     {
         (TestNode leader, List<TestCall> calls) = (cluster.Leader, []);
         for (long beganMs = NowMs(cluster); NowMs(cluster) - beganMs < 10_000; StepFor(cluster, 5))
         {
             long deadlineMs = leader.Running!.RunningParts.Node.Clock.MonotonicMs + 3000;
-            for (int at = calls.Count; at < 3 * (NowMs(cluster) - beganMs); at++)
+            for (int at = calls.Count; at < 3 * (NowMs(cluster) - beganMs) / commandMs; at++)
                 calls.Add(leader.Command(Tally.Add("b", 1), deadlineMs, machine: cluster.Machines[at % cluster.Machines.Count].Name));
         }
 

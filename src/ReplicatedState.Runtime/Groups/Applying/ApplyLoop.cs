@@ -60,7 +60,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _backlog = backlog;
         _batch = new ApplyBatch(queries, completions, node.Clock);
         _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
-        Costs = new CommandCosts(node);
+        Costs = new CommandCosts(node, machine, loans.HandOverCost);
         Through = applied;
     }
 
@@ -73,11 +73,10 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// <summary>True if the last applied entry orders a hash of the state, before which nothing is applied. A hint elsewhere.</summary>
     public bool AwaitsStateHash { get; set; }
 
-    /// <summary>How long an entry takes. On a worker, each slice also waits for the slices of other groups.</summary>
-    public double EntryUs => Math.Max(
-        1, _cost.AverageUs + (_machine.IsQuick ? 0 : _loans.HandOverCost.AverageUs * Math.Min(1, _cost.AverageUs / ApplyBatch.SliceUsMax)));
+    /// <summary>How long the recent entries took on average.</summary>
+    public double EntryUs => Math.Max(1, Costs.WithHandOvers(_cost.AverageUs));
 
-    /// <summary>How long each command takes by itself.</summary>
+    /// <summary>How long each command takes.</summary>
     public CommandCosts Costs { get; }
 
     /// <summary>How often the machine was lent to apply or answer.</summary>

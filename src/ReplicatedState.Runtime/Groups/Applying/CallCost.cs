@@ -20,6 +20,9 @@ internal sealed class CallCost
     /// <summary>Halves the average, because its cause has ended.</summary>
     public void Fade() => AverageUs /= 2;
 
+    /// <summary>Forgets all calls.</summary>
+    public void Reset() => (_calls, AverageUs) = (0, 0);
+
     /// <summary>Records that some calls were made.</summary>
     public void Count(int calls, long elapsedUs)
     {

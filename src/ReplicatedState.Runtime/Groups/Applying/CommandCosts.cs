@@ -6,7 +6,7 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>The time that each of a machine's commands has taken lately, and the work in a leader's log. Owned by the shard.</summary>
 /// <remarks>An average of all entries would let a burst of a slow command enter the log whole, after a time of quick ones.</remarks>
-internal sealed class CommandCosts(NodeContext node)
+internal sealed class CommandCosts(NodeContext node, GroupMachineSlot machine, CallCost handOver)
 {
     /// <summary>So many calls of a command enter the log before its time is known.</summary>
     private const int UnknownMax = 64;
@@ -30,6 +30,10 @@ internal sealed class CommandCosts(NodeContext node)
     }
 
     private double UnknownUs => BacklogUsMax / UnknownMax;
+
+    /// <summary>Adds an entry's part of the waits to its own time. On a worker, each slice waits for those of other groups.</summary>
+    public double WithHandOvers(double entryUs) =>
+        machine.IsQuick ? entryUs : entryUs + (handOver.AverageUs * Math.Min(1, entryUs / ApplyBatch.SliceUsMax));
 
     /// <summary>The expected time of a call.</summary>
     public double UsOf(NodeRequest call) => call.Kind == RequestKind.Command ? UsOf(Find(call.CommandId)) : 0;
@@ -62,7 +66,7 @@ internal sealed class CommandCosts(NodeContext node)
         Command command = Find(id.Value);
 
         // The first call may have waited for the compiler.
-        command.Cost.Count(1, command.Cost.IsKnown ? elapsedUs : Math.Min(elapsedUs, (long)UnknownUs));
+        command.Count(command.Cost.IsKnown ? elapsedUs : Math.Min(elapsedUs, (long)UnknownUs));
         command.Unapplied = Math.Max(0, command.Unapplied - 1);
     }
 
@@ -76,14 +80,32 @@ internal sealed class CommandCosts(NodeContext node)
             command.Unapplied = 0;
     }
 
-    private double UsOf(Command command) => command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs;
+    private double UsOf(Command command) => WithHandOvers(command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs);
 
     private Command Find(uint id) => CollectionsMarshal.GetValueRefOrAddDefault(_byId, id, out _) ??= new Command();
 
     private sealed class Command
     {
+        /// <summary>So many calls in a row, each so many times slower than the average, are a change of the load and not a pause.</summary>
+        private const int Change = 4;
+
+        private (int Calls, long Us) _slower;
+
         public CallCost Cost { get; } = new();
 
         public int Unapplied { get; set; }
+
+        public void Count(long elapsedUs)
+        {
+            _slower = elapsedUs > Change * Cost.AverageUs ? (_slower.Calls + 1, _slower.Us + elapsedUs) : default;
+            Cost.Count(1, elapsedUs);
+            if (_slower.Calls < Change)
+                return;
+
+            // An instance with a small share of the cores would need minutes to correct its average.
+            Cost.Reset();
+            Cost.Count(_slower.Calls, _slower.Us);
+            _slower = default;
+        }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class CommandQueue(
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>The average of all entries includes what the commands' own times don't: queries, timers and the waits for a core.</summary>
+    /// <summary>The average of all entries includes what the commands' own times don't: queries and timers.</summary>
     private long BacklogMax => Math.Max(BacklogMin, (long)(apply.Costs.BacklogUsMax / apply.EntryUs));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
@@ -54,7 +54,8 @@ internal sealed class CommandQueue(
         (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
         (int wanted, long wantedBytes) = (_waiting.Count + arrived.Length, _bytes + CommitWindow.SizeOf(arrived));
         (long room, long roomBytes) = (backlogMax - backlog, window.RoomFor(wantedBytes));
-        double roomUs = apply.Costs.BacklogUsMax - apply.Costs.BacklogUs;
+        double backlogUs = apply.Costs.BacklogUs;
+        double roomUs = apply.Costs.BacklogUsMax - backlogUs;
 
         // A few at a time would take a sync each.
         room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, lag.Room);
@@ -63,7 +64,7 @@ internal sealed class CommandQueue(
             return;
 
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
-        int passed = 0;
+        (int passed, double waitMs) = (0, isLasting ? WaitMs(0, backlogUs) : 0);
         for (int at = 0; at < commands.Count; at++)
         {
             // Sessions don't run the machine. Many commands may wait for an opening, and nobody repeats a refused closing.
@@ -72,7 +73,7 @@ internal sealed class CommandQueue(
             bool hasRoom = _waiting.Count < room && _bytes < roomBytes;
             if (command.Kind != RequestKind.Command)
                 commands[passed++] = command;
-            else if ((backlog > 0 && IsLate(command, backlog, isLasting ? window.MsUntilCommitted(0) : 0)) || !(hasRoom || Fits(command)))
+            else if ((backlog > 0 && IsLate(command, backlog, waitMs)) || !(hasRoom || Fits(command)))
                 Refuse(command);
             else
                 Add(command);
@@ -107,17 +108,17 @@ internal sealed class CommandQueue(
     public void RefuseLate()
     {
         (long nowUs, bool isLasting, int kept) = (node.Clock.MonotonicUs, IsLasting, 0);
-        (long ahead, long bytesAhead) = (Backlog, 0);
+        (long ahead, long bytesAhead, double usAhead) = (Backlog, 0, _waiting.Count > 0 ? apply.Costs.BacklogUs : 0);
         for (int at = 0; at < _waiting.Count; at++)
         {
             NodeRequest command = _waiting[at];
-            long bytes = bytesAhead + CommitWindow.SizeOf(command);
+            (long bytes, double us) = (bytesAhead + CommitWindow.SizeOf(command), usAhead + apply.Costs.UsOf(command));
             bool isCancelled = command.IsAbandoned;
-            if (!isCancelled && !IsLate(command, ahead, isLasting ? window.MsUntilCommitted(bytes) : 0))
+            if (!isCancelled && !IsLate(command, ahead, isLasting ? WaitMs(bytes, us) : 0))
             {
                 _waiting[kept++] = command;
                 if (isLasting && _patience.IsPatient(command, nowUs))
-                    (ahead, bytesAhead) = (ahead + 1, bytes);
+                    (ahead, bytesAhead, usAhead) = (ahead + 1, bytes, us);
                 continue;
             }
 
@@ -188,9 +189,12 @@ internal sealed class CommandQueue(
         _waiting.RemoveRange(from, count);
     }
 
-    /// <summary>Whether a command would miss its deadline after some commands to apply, or some time for commits.</summary>
-    private bool IsLate(NodeRequest command, long commands, double commitMs) =>
-        core.Clock.MonotonicMs + (WaitMargin * Math.Max((commands + 1) * apply.EntryUs / 1000, commitMs)) >= command.DeadlineMs;
+    /// <summary>The time until the log and some more bytes are committed, or some work is applied, whichever is longer.</summary>
+    private double WaitMs(long moreBytes, double applyUs) => Math.Max(window.MsUntilCommitted(moreBytes), applyUs / 1000);
+
+    /// <summary>Whether a command would miss its deadline after some average entries, or after a wait.</summary>
+    private bool IsLate(NodeRequest command, long commands, double waitMs) =>
+        core.Clock.MonotonicMs + (WaitMargin * Math.Max((commands + 1) * apply.EntryUs / 1000, waitMs)) >= command.DeadlineMs;
 
     private void NoteFull()
     {
