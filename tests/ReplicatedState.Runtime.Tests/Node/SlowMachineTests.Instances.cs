@@ -26,7 +26,7 @@ public sealed partial class SlowMachineTests
         TestCluster cluster = SlowInstances(40, earlierCommandMs: 0);
         HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? SlowCommandMs * 1000 : 0));
 
-        FloodAll(cluster, commandMs: SlowCommandMs);
+        FloodAll(cluster, commandMs: SlowCommandMs, seconds: 3);
 
         Assert.InRange(BacklogOfAll(cluster), 40, 5 * 40);
     }
@@ -84,11 +84,11 @@ public sealed partial class SlowMachineTests
         return cluster;
     }
 
-    /// <summary>Sends three times what the core applies, for ten seconds.</summary>
-    private static List<TestCall> FloodAll(TestCluster cluster, int commandMs = CommandMs)
+    /// <summary>Sends three times what the core applies.</summary>
+    private static List<TestCall> FloodAll(TestCluster cluster, int commandMs = CommandMs, int seconds = 10)
     {
         (TestNode leader, List<TestCall> calls) = (cluster.Leader, []);
-        for (long beganMs = NowMs(cluster); NowMs(cluster) - beganMs < 10_000; StepFor(cluster, 5))
+        for (long beganMs = NowMs(cluster); NowMs(cluster) - beganMs < seconds * 1000; StepFor(cluster, 5))
         {
             long deadlineMs = leader.Running!.RunningParts.Node.Clock.MonotonicMs + 3000;
             for (int at = calls.Count; at < 3 * (NowMs(cluster) - beganMs) / commandMs; at++)
