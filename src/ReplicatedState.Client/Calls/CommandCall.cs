@@ -144,6 +144,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
             $"The command was sent and may have been executed. The call ended with: {refusal.Message}", refusal)
         : refusal;
 
+    protected override void LeaveSlowNode() => _ = Route.LeaderSearch.LeaveUnlessLeaderAsync();
+
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);

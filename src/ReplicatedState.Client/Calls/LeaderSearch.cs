@@ -1,8 +1,8 @@
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>
-/// Asks the other nodes which node leads a machine's group, while a node is silent. If they name another leader, the waiting calls leave
-/// the silent node. If they don't, it is only a busy leader, and the calls keep waiting.
+/// Asks the other nodes which node leads a machine's group, while a node is silent or answers too late. If they name another leader, the
+/// calls leave that node. If they name the same one, it is only busy.
 /// </summary>
 internal sealed class LeaderSearch(
     string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] nearest, EndpointDirectory directory)
@@ -18,25 +18,20 @@ internal sealed class LeaderSearch(
     private string? _found;
     private ulong _answeredTerm;
 
-    /// <summary>Asks each of the other nodes once. Only one search runs at a time.</summary>
+    /// <summary>Sends the waiting calls to another leader, if there is one. Only one such search runs at a time.</summary>
     public async Task RunAsync(IRemoteEndpoint silent)
     {
         if (Interlocked.Exchange(ref _isUnderWay, 1) != 0)
             return;
         try
         {
-            foreach (IClientEndpoint asked in directory.Besides(silent))
-            {
-                if (await AskAsync(asked, silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
-                    continue;
-                _found = found;
-                if (ReferenceEquals(reader.Current, silent))
-                    reader.TryFollow(found, silent);
-                foreach (PreferredEndpoint preferred in nearest)
-                    preferred.Leave(silent);
-                silent.EndCalls($"the node stopped answering, and {found} is the leader");
+            if (await FindAsync(silent).ConfigureAwait(false) is not { Other: { } found })
                 return;
-            }
+            if (ReferenceEquals(reader.Current, silent))
+                reader.TryFollow(found, silent);
+            foreach (PreferredEndpoint preferred in nearest)
+                preferred.Leave(silent);
+            silent.EndCalls($"the node stopped answering, and {found} is the leader");
         }
         finally
         {
@@ -44,7 +39,32 @@ internal sealed class LeaderSearch(
         }
     }
 
-    private async Task<string?> AskAsync(IClientEndpoint node, IRemoteEndpoint silent)
+    /// <summary>Sends later commands to another node, unless the present one is named as the leader.</summary>
+    /// <remarks>A follower would redirect the commands too, but large ones would first take the link that its replication needs.</remarks>
+    public async Task LeaveUnlessLeaderAsync()
+    {
+        IClientEndpoint slow = leader.Current;
+        if (await FindAsync(slow).ConfigureAwait(false) is { Other: null, IsConfirmed: false })
+            leader.Leave(slow);
+    }
+
+    /// <summary>Asks each of the other nodes once, until one names another leader, and follows that one.</summary>
+    private async Task<(string? Other, bool IsConfirmed)> FindAsync(IClientEndpoint suspect)
+    {
+        bool isConfirmed = false;
+        foreach (IClientEndpoint asked in directory.Besides(suspect))
+        {
+            if (await AskAsync(asked, suspect).ConfigureAwait(false) is not { } found)
+                continue;
+            if (leader.TryFollow(found, suspect))
+                return (_found = found, false);
+            isConfirmed |= found.Equals(suspect.Address, StringComparison.OrdinalIgnoreCase);
+        }
+
+        return (null, isConfirmed);
+    }
+
+    private async Task<string?> AskAsync(IClientEndpoint node, IClientEndpoint suspect)
     {
         var question =
             new ClientRequest { Kind = ClientCallKind.CloseSession, Machine = machine, Session = NoSession, Timeout = AnswerTimeout };
@@ -55,9 +75,10 @@ internal sealed class LeaderSearch(
         if (reply.Status != ReplyStatus.Ok)
             return reply.Status == ReplyStatus.NotLeader ? reply.LeaderAddress : null;
 
-        // A term has one leader. If the silent node was found to be that, this is another address of the same busy node.
-        bool isAlias = reply.Term != 0 && reply.Term == _answeredTerm && silent.Address == _found && silent.IsDirect;
+        // A term has one leader. If the suspect was found to be that, this is another address of the same busy node.
+        bool isAlias =
+            reply.Term != 0 && reply.Term == _answeredTerm && suspect.Address == _found && suspect is IRemoteEndpoint { IsDirect: true };
         _answeredTerm = reply.Term;
-        return isAlias ? null : node.Address;
+        return isAlias ? suspect.Address : node.Address;
     }
 }

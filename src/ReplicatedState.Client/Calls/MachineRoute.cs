@@ -44,7 +44,7 @@ internal sealed class MachineRoute
     /// </summary>
     public PreferredEndpoint Reader { get; }
 
-    /// <summary>Finds another leader while the known one is silent.</summary>
+    /// <summary>Finds another leader while the known one is silent or slow.</summary>
     public LeaderSearch LeaderSearch { get; }
 
     /// <summary>Where commands wait for a leader between their attempts. It ends when a command has reached one.</summary>

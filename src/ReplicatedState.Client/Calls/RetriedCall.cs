@@ -134,7 +134,7 @@ internal abstract partial class RetriedCall
         if (Cancelled?.NoteCancelled(Patience) != true)
             return;
         LearnOwnMembers();
-        Preferred.Leave(Preferred.Current);
+        LeaveSlowNode();
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
@@ -154,6 +154,9 @@ internal abstract partial class RetriedCall
 
     /// <summary>Evaluates the statuses that only calls with a session get.</summary>
     protected abstract AttemptOutcome EvaluateSession(in EndpointReply reply);
+
+    /// <summary>Calls like this one have only been cancelled for a while.</summary>
+    protected virtual void LeaveSlowNode() => Preferred.Leave(Preferred.Current);
 
     /// <summary>Retries at once, with the same preferred node.</summary>
     protected AttemptOutcome RetryAtOnce() => Retry(_schedule.Redirected(Environment.Directory.Count));

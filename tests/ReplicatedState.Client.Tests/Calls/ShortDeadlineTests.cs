@@ -25,6 +25,24 @@ public sealed class ShortDeadlineTests
         Assert.Equal([.. Enumerable.Repeat("a:1", 5), "b:1"], cluster.Log.Where(sent => sent.Payload == "x").Select(sent => sent.Address));
     }
 
+    [Theory]
+    [InlineData("a:1", "a:1")]
+    [InlineData("A:1", "a:1")]
+    [InlineData("c:1", "c:1")]
+    [InlineData(null, "b:1")]
+    public async Task Cancelled_commands_leave_their_node_unless_the_others_name_it_as_the_leader(string? named, string next)
+    {
+        EndpointReply answer = named is null ? Reply.Of(ReplyStatus.NoLeader) : Reply.NotLeader(named);
+        var cluster = new ScriptedCluster(
+            sent => sent.Payload == "x" ? Never : Task.FromResult(sent.Address == "a:1" ? Reply.Ok() : answer));
+        await using var client = new TestClient(cluster);
+
+        for (int call = 0; call < 6; call++)
+            await CancelAsync(client, "command");
+
+        Assert.Equal([.. Enumerable.Repeat("a:1", 5), next], cluster.Log.Where(sent => sent.Payload == "x").Select(sent => sent.Address));
+    }
+
     [Fact]
     public async Task A_nodes_own_client_leaves_that_node_when_it_refuses_every_call_until_the_deadline()
     {
