@@ -4,8 +4,8 @@ namespace ReplicatedState.Benchmarks;
 internal sealed class Outcomes
 {
     public const string Header =
-        "| until | offered/s | succeeded/s | not executed/s | unknown/s | bystander, ms | other instance, ms | ready | MiB |\n"
-        + "|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
+        "| until | offered/s | succeeded/s | not executed/s | unknown/s | bystander, ms | other instance, ms | ready | lag, ms | MiB |\n"
+        + "|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|";
 
     private long _succeeded;
     private long _refused;
@@ -35,10 +35,11 @@ internal sealed class Outcomes
     }
 
     /// <summary>Returns the row, and starts the next one.</summary>
-    public string NextRow(int untilSeconds, int seconds, int offered, int readyNodes, long largestNodeMiB) =>
+    public string NextRow(int untilSeconds, int seconds, int offered, NodeFigures[] nodes) =>
         $"| {untilSeconds} s | {offered} | {Take(ref _succeeded) / seconds} | {Take(ref _refused) / seconds} "
-        + $"| {Take(ref _unknown) / seconds} | {Bystander.TakeLongestMs()} | {Neighbour.TakeLongestMs()} | {readyNodes} "
-        + $"| {largestNodeMiB} |";
+        + $"| {Take(ref _unknown) / seconds} | {Bystander.TakeLongestMs()} | {Neighbour.TakeLongestMs()} "
+        + $"| {nodes.Count(static node => node.IsReady)} | {nodes.Max(static node => node.BehindMs)} "
+        + $"| {nodes.Max(static node => node.MiB)} |";
 
     private static long Take(ref long count) => Interlocked.Exchange(ref count, 0);
 }

@@ -8,7 +8,8 @@ using ReplicatedState.Client;
 //   --link-mb    MB a second to each follower           --cancel-ms  when callers cancel their calls
 //   --queries    true: the calls are queries            --sudden     true: outside the overload, they are quick commands
 //   --instances  the number of overloaded instances     --spin       true: calls compute instead of sleeping
-//   --burst      calls at once when the overload begins --port       the first of six
+//   --burst      calls at once when the overload begins --restart    true: a follower is down in the overload's first 10 s
+//   --port       the first of six
 const int RowSeconds = 10;
 IConfiguration options = new ConfigurationBuilder().AddCommandLine(args).Build();
 int port = options.GetValue("port", 17_400);
@@ -45,10 +46,13 @@ foreach (int offered in (int[])[calmRate, .. Enumerable.Repeat(rate, rows), .. E
 {
     for (; seconds > 0 && burst > 0; burst--)
         _ = outcomes.CountAsync(CallAsync(clients[burst % clients.Length], isCalm: false));
-    await OfferAsync(offered);
-    bool[] areReady = await Task.WhenAll(nodes.Select(static node => node.IsReadyAsync()));
-    Console.WriteLine(outcomes.NextRow(
-        seconds += RowSeconds, RowSeconds, offered, areReady.Count(static isReady => isReady), nodes.Max(static node => node.MiB)));
+    bool restarts = seconds == RowSeconds && options.GetValue("restart", false);
+    Task stopped = restarts ? nodes[^1].DisposeAsync().AsTask() : Task.CompletedTask;
+    await Task.WhenAll(OfferAsync(offered), stopped);
+    NodeFigures[] figures = await Task.WhenAll(nodes.SkipLast(restarts ? 1 : 0).Select(static node => node.MeasureAsync()));
+    Console.WriteLine(outcomes.NextRow(seconds += RowSeconds, RowSeconds, offered, figures));
+    if (restarts)
+        nodes[^1] = SlowNode.Start(nodes.Length - 1, data.FullName, args);
 }
 
 await Task.WhenAll(clusters.Select(static cluster => cluster.DisposeAsync().AsTask()));

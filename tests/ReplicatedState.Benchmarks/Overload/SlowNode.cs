@@ -1,22 +1,14 @@
 using System.Diagnostics;
+using System.Globalization;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using ReplicatedState.AspNetCore;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Benchmarks;
 
 /// <summary>A node in a process of its own, so that the generator's garbage collections don't pause it.</summary>
 internal sealed class SlowNode(Process process) : IAsyncDisposable
 {
-    /// <summary>The resident memory.</summary>
-    public long MiB
-    {
-        get
-        {
-            process.Refresh();
-            return process.WorkingSet64 >> 20;
-        }
-    }
-
     public static SlowNode Start(int index, string data, string[] options) => new(Process.Start(
         new ProcessStartInfo("dotnet", [typeof(SlowNode).Assembly.Location, $"--node={index}", $"--data={data}", .. options])
         {
@@ -26,7 +18,7 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
 
     public static string[] Addresses(int port) => [.. Enumerable.Range(port, 3).Select(static each => $"127.0.0.1:{each}")];
 
-    /// <summary>Runs the node until its input ends. It answers each line with its readiness.</summary>
+    /// <summary>Runs the node until its input ends. It answers each line with its readiness and its lag.</summary>
     public static async Task RunAsync(int index, int port, string data, string[] instances, double? linkMb)
     {
         // The first node leads, so only the others get a slow link.
@@ -51,15 +43,27 @@ internal sealed class SlowNode(Process process) : IAsyncDisposable
         node.MapReplicatedState();
         await node.StartAsync();
         HealthCheckService health = node.Services.GetRequiredService<HealthCheckService>();
+        ReplicatedNode replicas = node.Services.GetRequiredService<ReplicatedNode>();
         while (Console.ReadLine() is not null)
-            Console.WriteLine((await health.CheckHealthAsync(static check => check.Tags.Contains("ready"))).Status);
+        {
+            HealthReport report = await health.CheckHealthAsync(static check => check.Tags.Contains("ready"));
+            Console.WriteLine($"{report.Status} {replicas.Status.Groups.Select(static group => group.BehindMs).DefaultIfEmpty().Max()}");
+        }
+
         await node.StopAsync();
     }
 
-    public async Task<bool> IsReadyAsync()
+    /// <summary>Asks the node whether it is ready, and how long its oldest committed entry has waited to be applied.</summary>
+    public async Task<NodeFigures> MeasureAsync()
     {
         await process.StandardInput.WriteLineAsync();
-        return await process.StandardOutput.ReadLineAsync() is nameof(HealthStatus.Healthy) or nameof(HealthStatus.Degraded);
+        if (await process.StandardOutput.ReadLineAsync() is not { } line || line.Split(' ') is not [var health, var behindMs])
+            return default;
+        process.Refresh();
+        return new NodeFigures(
+            health is nameof(HealthStatus.Healthy) or nameof(HealthStatus.Degraded),
+            long.Parse(behindMs, CultureInfo.InvariantCulture),
+            process.WorkingSet64 >> 20);
     }
 
     public async ValueTask DisposeAsync()
