@@ -57,7 +57,9 @@ public sealed partial class GroupMachine
         in Entry entry, scoped in CommandEnvelope call, uint commandId, out ReplicatedReply reply, out string? localMessage)
     {
         localMessage = null;
-        if (_history.Decide(call, out reply) == CallDecision.Answer)
+        bool runs = _history.Decide(call, out reply) != CallDecision.Answer;
+        AppliedCommand = new AppliedCommand(commandId, runs);
+        if (!runs)
             return true;
         string caller = _callers.NameOf(call.Caller);
         if (commandId == BatchFormat.Id)

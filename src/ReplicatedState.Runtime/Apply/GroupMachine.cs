@@ -70,8 +70,8 @@ public sealed partial class GroupMachine
     /// <summary>That entry's log time in Unix milliseconds.</summary>
     public long LogTimeMs { get; private set; }
 
-    /// <summary>The id of that entry's command; null if it has none.</summary>
-    internal uint? AppliedCommandId { get; private set; }
+    /// <summary>That entry's command; null if it has none.</summary>
+    internal AppliedCommand? AppliedCommand { get; private set; }
 
     /// <summary>The chained hash of everything that was applied: equal on all replicas with equal <see cref="AppliedIndex"/>.</summary>
     public UInt128 ApplyHash => _hash.Value;
@@ -160,6 +160,7 @@ public sealed partial class GroupMachine
         if (entry.Term > AppliedTerm)
             _history.BeginTerm(entry.LogTimeMs, InEffect.Level);
         _history.Advance(entry.LogTimeMs);
+        AppliedCommand = null;
         if (!TryFireTimers(entry) || !TryExecute(entry, out ReplicatedReply reply, out uint commandId, out string? localMessage))
         {
             // The effects of timers before the entry belong to the entry. A halted replica continues to report its hash, which has to be
@@ -171,7 +172,6 @@ public sealed partial class GroupMachine
         AppliedIndex = entry.Index;
         AppliedTerm = entry.Term;
         LogTimeMs = entry.LogTimeMs;
-        AppliedCommandId = entry.Kind == EntryKind.Command ? commandId : null;
         _hash.Append(entry, commandId, reply);
         Checkpoints.Add(entry.Index, _hash.Value);
         _observer.OnApplied(entry.Index, entry.Term, reply.ToNodeReply(entry.Index, entry.Term, localMessage));

@@ -68,13 +68,15 @@ internal sealed class GroupParts
 
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
         Loans = new MachineLoans(shard.Workers, group, Core, Machine, mail);
-        Apply = new ApplyLoop(node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, boot.Applied);
+        var costs = new CommandCosts(Machine, shard.Workers.HandOverCost, shard.Backlog);
+        Apply = new ApplyLoop(
+            node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, costs, boot.Applied);
         if (definition is not null)
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, group.Id, Core, shard.Commits);
-        Lag = new VoterLag(Core, Apply, new Headroom(node), shard.Commits);
+        Lag = new VoterLag(Core, Apply, shard.Workers, new Headroom(node), shard.Commits);
         var queue = new CommandQueue(node, Core, Apply, window, Lag, services.Admission, Completions);
         Proposals = new Proposals(
             node,

@@ -35,7 +35,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     private bool _wasCallAlone;
     private bool _closed;
 
-    public Shard(GroupServices services, GroupDirectory directory, int ordinal, Action<bool> handedOver, Action closedDown)
+    public Shard(GroupServices services, GroupDirectory directory, int ordinal, int shards, Action<bool> handedOver, Action closedDown)
     {
         _services = services;
         _node = services.Node;
@@ -46,6 +46,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
         Workers = new ApplyWorkers(_node, services.Scheduler);
         Commits = new CommitTurns(_node);
+        Backlog = new ShardBacklog(_node, shards);
     }
 
     /// <inheritdoc/>
@@ -71,6 +72,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>The limit on the groups' uncommitted bytes.</summary>
     public CommitTurns Commits { get; }
+
+    /// <summary>The limit on the groups' unapplied commands.</summary>
+    public ShardBacklog Backlog { get; }
 
     /// <summary>True if a group has posted mail to the storage thread in this turn.</summary>
     public bool HasPosted { get; set; }

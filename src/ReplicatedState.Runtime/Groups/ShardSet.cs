@@ -26,7 +26,7 @@ internal sealed class ShardSet
         _handedOver = handedOver;
         _closed = closed;
         _toHandOver = _open = count;
-        _shards = [.. Enumerable.Range(0, count).Select(ordinal => new Shard(services, groups, ordinal, OnHandedOver, OnClosed))];
+        _shards = [.. Enumerable.Range(0, count).Select(ordinal => new Shard(services, groups, ordinal, count, OnHandedOver, OnClosed))];
         services.View.Changed += OnRecordsChanged;
         services.Node.LeadershipChanged += group => LeaderPairing.OnRoleChanged(groups, group);
         services.Node.Stopping += Wake;

@@ -44,6 +44,20 @@ public sealed class ManyGroupsTests
         cluster.RunUntil(() => calls.All(static call => call.Status == ReplyStatus.Ok && call.IsComplete), withinMs: 500);
     }
 
+    [Fact]
+    public void Long_calls_of_many_machines_add_workers_ever_more_slowly()
+    {
+        TestCluster cluster = Running(1, Instances);
+        TestNode node = cluster.Nodes[0];
+        node.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        foreach (MachineRegistration machine in cluster.Machines)
+            node.Command(Tally.Add("a", 1), machine: machine.Name);
+
+        cluster.RunFor(200 * TestCluster.Raft.TickMs);
+
+        Assert.InRange(node.Actors.Workers - ApplyWorkers.PromptMax, 18, 20);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,4 +1,6 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -11,7 +13,7 @@ public sealed partial class SlowMachineTests
 
     [Theory]
     [InlineData(0, 64)]
-    [InlineData(1, 65)]
+    [InlineData(1, 50)]
     [InlineData(20, 50)]
     public void A_query_does_not_wait_for_a_burst_of_a_slow_command_after_many_quick_ones(int earlierCalls, int aheadMax)
     {
@@ -87,6 +89,88 @@ public sealed partial class SlowMachineTests
         RunAll(cluster, Tally.Add("a", 1), 100);
 
         Assert.Equal(1, leader.Store.Syncs - before);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(1, 0)]
+    public void The_shard_of_a_quick_machine_runs_only_the_first_call_ever_of_a_slow_command(int earlierCalls, int onShard)
+    {
+        TestCluster cluster = WithSlowCommand(1);
+        RunAll(cluster, Tally.Speak(), earlierCalls);
+        Run(cluster.Leader, cluster, commands: 1000);
+        cluster.RunFor(20_000);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        RunAll(cluster, Tally.Add("a", 1), 1);
+
+        TestCall[] burst = Send(cluster, Tally.Speak(), 30);
+        cluster.RunFor(100);
+
+        Assert.Equal(onShard, burst.Count(static call => call.IsComplete));
+    }
+
+    [Fact]
+    public void The_time_of_a_first_call_which_may_include_its_compilation_counts_only_until_the_second()
+    {
+        TestCluster cluster = WithSlowCommand(1);
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 300_000);
+        RunAll(cluster, Tally.Speak(), 1);
+        HookedTally.Hook = null;
+        RunAll(cluster, Tally.Add("a", 1), 3000);
+        RunAll(cluster, Tally.Speak(), 1);
+        long before = cluster.Leader.Store.Syncs;
+
+        RunAll(cluster, Tally.Speak(), 1000);
+
+        Assert.Equal(1, cluster.Leader.Store.Syncs - before);
+    }
+
+    [Fact]
+    public void Repetitions_of_a_slow_command_that_do_not_run_do_not_make_it_seem_quick()
+    {
+        TestCluster cluster = WithSlowCommand(1);
+        RunAll(cluster, Tally.Speak(), 5);
+        for (int i = 0; i < 1000; i++)
+        {
+            var call = new TestCall { Kind = RequestKind.Command, Payload = Payload.Of(Tally.Speak()), IdempotencyKey = new byte[1] };
+            cluster.Leader.Running!.Submit(call);
+            cluster.StepUntil(() => call.IsComplete);
+        }
+
+        TestCall[] burst = Send(cluster, Tally.Speak(), 1000);
+        cluster.StepUntil(() => burst[0].IsComplete);
+
+        Assert.InRange(AheadOfQuery(cluster, burst), 20, 55);
+    }
+
+    [Fact]
+    public void The_entries_that_a_new_leader_inherits_do_not_enlarge_its_backlog_for_the_rest_of_an_overload()
+    {
+        TestCluster cluster = WithSlowCommand(1);
+        RunAll(cluster, Tally.Speak(), 5);
+        RunAll(cluster, Tally.Add("a", 1), 3000);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        Send(cluster, Tally.Speak(), 50);
+        cluster.RunFor(100);
+
+        // As when a transfer of leadership begins.
+        cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Apply.Costs.ForgetBacklog();
+
+        TestCall[] burst = Send(cluster, Tally.Speak(), 1000);
+        cluster.RunFor(100);
+        cluster.Held.Release();
+        cluster.StepUntil(() => burst[20].IsComplete);
+
+        Assert.InRange(AheadOfQuery(cluster, burst), 20, 55);
+    }
+
+    /// <summary>The commands that a query has to wait for.</summary>
+    private static int AheadOfQuery(TestCluster cluster, TestCall[] commands)
+    {
+        int before = commands.Count(static call => call.IsComplete);
+        TestCall query = cluster.Leader.Query(Tally.TotalOf("a"));
+        cluster.StepUntil(() => query.IsComplete);
+        return commands.Count(static call => call.IsComplete) - before;
     }
 
     private static TestCall[] Send(TestCluster cluster, byte[] command, int count)

@@ -21,6 +21,25 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_burst_to_all_instances_at_once_fills_their_logs_with_the_work_that_the_cores_have_time_for()
+    {
+        TestCluster cluster = SlowInstances(40);
+        StepFor(cluster, 1000);
+        cluster.Held.Hold(static name => name == "storage");
+
+        foreach (MachineRegistration machine in cluster.Machines)
+        {
+            for (int i = 0; i < 400; i++)
+                cluster.Leader.Command(Tally.Add("b", 1), machine: machine.Name);
+        }
+
+        StepFor(cluster, 100);
+
+        // Half a second of two cores, and the least share of each instance.
+        Assert.InRange(BacklogOfAll(cluster), 1000, 1000 + (40 * 8));
+    }
+
+    [Fact]
     public void Instances_notice_within_a_few_calls_that_their_command_has_become_slow()
     {
         TestCluster cluster = SlowInstances(40, earlierCommandMs: 0);

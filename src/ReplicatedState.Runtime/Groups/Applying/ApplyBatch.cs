@@ -26,7 +26,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private readonly List<AppliedReply> _replies = [];
     private readonly Queue<HeldAnswer> _held = new();
     private Entry[] _entries = [];
-    private (uint? CommandId, long ElapsedUs)[] _times = [];
+    private (AppliedCommand? Command, long ElapsedUs)[] _times = [];
     private FrameBuffer? _bodies;
     private AppliedRun _applied;
     private int _count;
@@ -50,7 +50,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public AppliedRun Applied => _applied;
 
     /// <summary>The time that each of them took.</summary>
-    public ReadOnlySpan<(uint? CommandId, long ElapsedUs)> Times => _times.AsSpan(0, _applied.Count);
+    public ReadOnlySpan<(AppliedCommand? Command, long ElapsedUs)> Times => _times.AsSpan(0, _applied.Count);
 
     /// <summary>The number of queries that were answered.</summary>
     public int AnsweredCount { get; private set; }
@@ -80,7 +80,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     public void Load(GroupLog log, ulong from, ulong through, bool wantsReplies)
     {
         if (_entries.Length == 0)
-            (_entries, _times) = (new Entry[EntriesMax], new (uint?, long)[EntriesMax]);
+            (_entries, _times) = (new Entry[EntriesMax], new (AppliedCommand?, long)[EntriesMax]);
         int wanted = (int)Math.Min(EntriesMax, through + 1 - from);
         _count = log.Read(from, _entries.AsSpan(0, wanted), EntryBytesMax);
         Invariant.Holds(_count > 0, "committed entries can be read");
@@ -229,7 +229,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         while (_applied.Count < _count && machine.Apply(_entries[_applied.Count]))
         {
             long now = clock.MonotonicUs;
-            _times[_applied.Count] = (machine.AppliedCommandId, now - began - ApplyUs);
+            _times[_applied.Count] = (machine.AppliedCommand, now - began - ApplyUs);
             _applied.Add(_entries[_applied.Count]);
             ApplyUs = now - began;
             LongestStretchUs = Math.Max(LongestStretchUs, now - stretchBegan);

@@ -44,7 +44,8 @@ internal sealed partial class ApplyLoop : IApplyObserver
 
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
-        ProposalWaiters waiters, PendingReads reads, Queries queries, Completions completions, SnapshotBacklog backlog, ulong applied)
+        ProposalWaiters waiters, PendingReads reads, Queries queries, Completions completions, SnapshotBacklog backlog, CommandCosts costs,
+        ulong applied)
     {
         _node = node;
         _group = group;
@@ -60,7 +61,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _backlog = backlog;
         _batch = new ApplyBatch(queries, completions, node.Clock);
         _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
-        Costs = new CommandCosts(node, machine, loans.HandOverCost);
+        Costs = costs;
         Through = applied;
     }
 
@@ -114,8 +115,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
         // Queries count only in proportion. Otherwise a smaller backlog would raise the cost, which would shrink it further.
         _cost.Count(_batch.Applied.Count, _batch.ApplyUs + Math.Min(_batch.QueriesUs, _batch.ApplyUs));
         _loans.HandOverCost.Count(1, now - _lentAtUs - _batch.ApplyUs - _batch.QueriesUs);
-        foreach ((uint? commandId, long elapsedUs) in _batch.Times)
-            Costs.OnApplied(commandId, elapsedUs);
+        ulong index = _machine.Applied - (ulong)_batch.Applied.Count;
+        foreach ((AppliedCommand? command, long elapsedUs) in _batch.Times)
+            Costs.OnApplied(++index, command, elapsedUs);
         _queryCost.Count(_batch.AnsweredCount, _batch.QueriesUs);
         _batch.Report(_waiters);
         while (_batch.TakeHeld() is { } held)
@@ -168,7 +170,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _node.Log.MachineHalted(cause, _group.Id, _group.Name, reason);
 
     /// <summary>
-    /// False if the worker has to continue: a stretch took long and there is more to apply, a migration may be next, a query that needs it
+    /// False if the worker has to continue: a stretch took long and there is more to apply, a slow entry is next, a query that needs it
     /// has become ready, or a query on another thread holds the machine's lock.
     /// </summary>
     private bool TryRunHere()
@@ -215,21 +217,25 @@ internal sealed partial class ApplyLoop : IApplyObserver
     {
         AppliedRun run = default;
         long longest = 0;
-        bool mayMigrate = false;
+        bool needsWorker = false;
         long began = _node.Clock.MonotonicUs;
         long now = began;
-        while (run.Count < SliceEntriesMax && HasMore && !mayMigrate && now - began < SliceUsMax)
+        while (run.Count < SliceEntriesMax && HasMore && !needsWorker && now - began < SliceUsMax)
         {
             int wanted = (int)Math.Min(StretchEntries, Through - _machine.Applied);
             int count = _log.Read(_machine.Applied + 1, _window.AsSpan(0, wanted), long.MaxValue);
             Invariant.Holds(count > 0, "committed entries can be read");
             long stretchBegan = now;
-            for (int i = 0; i < count && !AwaitsStateHash && !(mayMigrate = MayMigrate(_window[i])) && _machine.Apply(_window[i]); i++)
+            foreach (ref readonly Entry entry in _window.AsSpan(0, count))
             {
-                run.Add(_window[i]);
+                if ((needsWorker = NeedsWorker(entry)) || !_machine.Apply(entry))
+                    break;
+                run.Add(entry);
                 AwaitsStateHash = run.OrdersStateHash;
                 (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
-                Costs.OnApplied(_machine.Owned.Machine.AppliedCommandId, now - entryBegan);
+                Costs.OnApplied(entry.Index, _machine.Owned.Machine.AppliedCommand, now - entryBegan);
+                if (AwaitsStateHash || now - stretchBegan > ApplyPace.StretchUsMax)
+                    break;
             }
 
             longest = Math.Max(longest, now - stretchBegan);
@@ -240,16 +246,17 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _cost.Count(run.Count, now - began);
         if (run.Count > 0)
             OnApplied(run);
-        return (longest <= ApplyPace.StretchUsMax && !mayMigrate) || !HasMore;
+        return (longest <= ApplyPace.StretchUsMax && !needsWorker) || !HasMore;
     }
 
-    /// <summary>A migration copies the whole state twice, however quick the commands are.</summary>
-    private bool MayMigrate(in Entry entry) => entry.Kind == EntryKind.Version && _group.Id != GroupId.System;
+    /// <summary>A quick machine may have a rare slow command. And a migration copies the whole state twice.</summary>
+    private bool NeedsWorker(in Entry entry) => _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.IsSlow(entry));
 
     private void OnApplied(in AppliedRun run)
     {
         _backlog.Add(run.Count, run.Bytes, _core.Clock.MonotonicMs);
         _core.OnApplied(_machine.Applied);
+        Costs.Publish();
         if (run.HasCommand && _group.Id == GroupId.System)
             _view.Replace(((SystemMachine)_machine.Machine!.Machine).State);
     }

@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>The apply workers of a shard. A group has one only while it has tasks. Owned by the shard.</summary>
 /// <remarks>
 /// After a start or a failover, every group has a task at the same moment. So groups wait for a worker when many are busy. A tick in which
-/// none became free adds one, because machines that hang must not hold up the others.
+/// none became free adds one, because machines that hang must not hold up the others. Each further one takes a tick more: if the machines
+/// only compute, every thread makes all calls longer.
 /// </remarks>
 internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
 {
@@ -17,7 +18,7 @@ internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
     private readonly List<ApplyWorker> _all = [];
     private readonly List<(ApplyWorker Worker, long SinceMs)> _idle = [];
     private readonly Queue<Action<ApplyWorker>> _waiting = new();
-    private bool _hasProgressed;
+    private int _ticksWithoutProgress;
 
     /// <summary>The number of workers, busy or idle.</summary>
     public int Count => _all.Count;
@@ -46,7 +47,7 @@ internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
     /// <summary>Takes back a worker whose tasks are done.</summary>
     public void Return(ApplyWorker worker, long nowMs)
     {
-        _hasProgressed = true;
+        _ticksWithoutProgress = 0;
         if (_waiting.TryDequeue(out Action<ApplyWorker>? take))
             take(worker);
         else
@@ -66,9 +67,16 @@ internal sealed class ApplyWorkers(NodeContext node, IScheduler scheduler)
         // Workers are also idle while commits pause, but the queued commands will compete for them again.
         if (_all.Count - _idle.Count <= 1 && !areCommandsQueued)
             HandOverCost.Fade();
-        if (!_hasProgressed && _waiting.TryDequeue(out Action<ApplyWorker>? take))
-            take(Start());
-        _hasProgressed = false;
+        if (_waiting.Count == 0)
+        {
+            _ticksWithoutProgress = 0;
+        }
+        else if (_ticksWithoutProgress++ > _all.Count - PromptMax)
+        {
+            _ticksWithoutProgress = 1;
+            _waiting.Dequeue()(Start());
+        }
+
         while (_idle is [(var oldest, var sinceMs), ..] && nowMs - sinceMs >= IdleMsMax)
         {
             _idle.RemoveAt(0);

@@ -20,8 +20,8 @@ internal sealed class CallCost
     /// <summary>Halves the average, because its cause has ended.</summary>
     public void Fade() => AverageUs /= 2;
 
-    /// <summary>Forgets all calls.</summary>
-    public void Reset() => (_calls, AverageUs) = (0, 0);
+    /// <summary>Forgets all calls but some recent ones.</summary>
+    public void Restart(int calls, long elapsedUs) => (_calls, AverageUs) = (calls, (double)elapsedUs / calls);
 
     /// <summary>Records that some calls were made.</summary>
     public void Count(int calls, long elapsedUs)

@@ -1,31 +1,44 @@
 using System.Runtime.InteropServices;
-using ReplicatedState.Runtime.Node;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>The time that each of a machine's commands has taken lately, and the work in a leader's log. Owned by the shard.</summary>
 /// <remarks>An average of all entries would let a burst of a slow command enter the log whole, after a time of quick ones.</remarks>
-internal sealed class CommandCosts(NodeContext node, GroupMachineSlot machine, CallCost handOver)
+internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, ShardBacklog shard)
 {
     /// <summary>So many calls of a command enter the log before its time is known.</summary>
     private const int UnknownMax = 64;
 
+    private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
-    private bool _hasProposed;
+    private int _slowCommands;
 
-    /// <summary>The most work in the log. That is far more than a commit takes, so the machine doesn't run out of entries.</summary>
-    public double BacklogUsMax => node.Options.Raft.ElectionTimeoutMinMs * 1000.0 / 2;
+    /// <summary>The first entry that counts as backlog. Those before it come from an earlier leadership.</summary>
+    private ulong _firstIndex = None;
+
+    /// <summary>This group's part of the shard's backlog.</summary>
+    private long _ownUs;
+
+    /// <inheritdoc cref="ShardBacklog.GroupUsMax"/>
+    public double BacklogUsMax => shard.GroupUsMax;
 
     /// <summary>The expected time of the commands that this leader has proposed and not applied yet.</summary>
-    public double BacklogUs
+    public double BacklogUs { get; private set; }
+
+    /// <summary>The expected time of the commands that may follow now.</summary>
+    public double RoomUs
     {
         get
         {
-            double us = 0;
-            foreach (Command command in _byId.Values)
-                us += command.Unapplied * UsOf(command);
-            return us;
+            // Quick commands always find room. The share doesn't include the waits, as the backlog does.
+            double shareUs = Math.Max(UnknownUs, shard.ShareUs(_ownUs));
+            double maxUs = Math.Min(BacklogUsMax, _ownUs == 0 ? shareUs : shareUs * BacklogUs / _ownUs);
+
+            // A few commands at a time would take a sync each.
+            return maxUs - BacklogUs < maxUs / 8 ? 0 : maxUs - BacklogUs;
         }
     }
 
@@ -36,7 +49,7 @@ internal sealed class CommandCosts(NodeContext node, GroupMachineSlot machine, C
         machine.IsQuick ? entryUs : entryUs + (handOver.AverageUs * Math.Min(1, entryUs / ApplyBatch.SliceUsMax));
 
     /// <summary>The expected time of a call.</summary>
-    public double UsOf(NodeRequest call) => call.Kind == RequestKind.Command ? UsOf(Find(call.CommandId)) : 0;
+    public double UsOf(NodeRequest call) => call.Kind == RequestKind.Command ? WithHandOvers(OwnUsOf(Find(call.CommandId))) : 0;
 
     /// <summary>The expected time of some calls.</summary>
     public double UsOf(ReadOnlySpan<NodeRequest> calls)
@@ -47,40 +60,78 @@ internal sealed class CommandCosts(NodeContext node, GroupMachineSlot machine, C
         return us;
     }
 
-    /// <summary>Calls have entered the log.</summary>
-    public void OnAppended(ReadOnlySpan<NodeRequest> calls)
+    /// <summary>Whether an entry has a command that is known to be too slow for the shard.</summary>
+    public bool IsSlow(in Entry entry) => _slowCommands > 0 && entry.Kind == EntryKind.Command && HasSlowCommand(entry);
+
+    /// <summary>Calls have entered the log, from an index on.</summary>
+    public void OnAppended(ulong firstIndex, ReadOnlySpan<NodeRequest> calls)
     {
-        _hasProposed = true;
+        _firstIndex = Math.Min(_firstIndex, firstIndex);
         foreach (NodeRequest call in calls)
         {
             if (call.Kind == RequestKind.Command)
                 Find(call.CommandId).Unapplied++;
         }
+
+        Publish();
     }
 
-    /// <summary>An entry was applied. One without a command has no id.</summary>
-    public void OnApplied(uint? id, long elapsedUs)
+    /// <summary>An entry was applied. <see cref="Publish"/> follows after the last one of a slice.</summary>
+    public void OnApplied(ulong index, AppliedCommand? applied, long elapsedUs)
     {
-        if (id is null)
+        if (applied is not (var id, var hasRun))
             return;
-        Command command = Find(id.Value);
-
-        // The first call may have waited for the compiler.
-        command.Count(command.Cost.IsKnown ? elapsedUs : Math.Min(elapsedUs, (long)UnknownUs));
-        command.Unapplied = Math.Max(0, command.Unapplied - 1);
+        Command command = Find(id);
+        if (index >= _firstIndex)
+            command.Unapplied = Math.Max(0, command.Unapplied - 1);
+        if (!hasRun)
+            return;
+        bool wasSlow = command.IsSlow;
+        command.Count(elapsedUs);
+        if (command.IsSlow != wasSlow)
+            _slowCommands += wasSlow ? -1 : 1;
     }
 
-    /// <summary>Forgets the backlog, because another leader may replace its entries.</summary>
+    /// <summary>Sums the backlog up, for this group and for its shard.</summary>
+    public void Publish()
+    {
+        if (_firstIndex == None)
+            return;
+        (double ownUs, BacklogUs) = (0, 0);
+        foreach (Command command in _byId.Values)
+        {
+            double us = OwnUsOf(command);
+            (ownUs, BacklogUs) = (ownUs + (command.Unapplied * us), BacklogUs + (command.Unapplied * WithHandOvers(us)));
+        }
+
+        shard.Add((long)ownUs - _ownUs);
+        _ownUs = (long)ownUs;
+    }
+
+    /// <summary>Forgets the backlog, because another leader may replace its entries, or the group ends.</summary>
     public void ForgetBacklog()
     {
-        if (!_hasProposed)
+        if (_firstIndex == None)
             return;
-        _hasProposed = false;
         foreach (Command command in _byId.Values)
             command.Unapplied = 0;
+        Publish();
+        _firstIndex = None;
     }
 
-    private double UsOf(Command command) => WithHandOvers(command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs);
+    private bool HasSlowCommand(in Entry entry)
+    {
+        try
+        {
+            return _byId.GetValueOrDefault(GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command))?.IsSlow == true;
+        }
+        catch (InvalidCommandException)
+        {
+            return false; // the machine halts at this entry, and says why
+        }
+    }
+
+    private double OwnUsOf(Command command) => command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs;
 
     private Command Find(uint id) => CollectionsMarshal.GetValueRefOrAddDefault(_byId, id, out _) ??= new Command();
 
@@ -90,21 +141,31 @@ internal sealed class CommandCosts(NodeContext node, GroupMachineSlot machine, C
         private const int Change = 4;
 
         private (int Calls, long Us) _slower;
+        private bool _hasRunTwice;
 
         public CallCost Cost { get; } = new();
 
         public int Unapplied { get; set; }
 
+        public bool IsSlow => Cost.AverageUs > ApplyBatch.SliceUsMax;
+
         public void Count(long elapsedUs)
         {
+            // The first call may have waited for the compiler, so the second one replaces it.
+            if (!_hasRunTwice)
+            {
+                _hasRunTwice = Cost.IsKnown;
+                Cost.Restart(1, elapsedUs);
+                return;
+            }
+
             _slower = elapsedUs > Change * Cost.AverageUs ? (_slower.Calls + 1, _slower.Us + elapsedUs) : default;
             Cost.Count(1, elapsedUs);
             if (_slower.Calls < Change)
                 return;
 
             // An instance with a small share of the cores would need minutes to correct its average.
-            Cost.Reset();
-            Cost.Count(_slower.Calls, _slower.Us);
+            Cost.Restart(_slower.Calls, _slower.Us);
             _slower = default;
         }
     }

@@ -28,7 +28,7 @@ internal sealed class CommandQueue(
     /// <summary>The number of waiting commands.</summary>
     public int Count => _waiting.Count;
 
-    /// <summary>The average of all entries includes what the commands' own times don't: queries and timers.</summary>
+    /// <summary>The average of all entries includes what the commands' own times don't: queries, and entries without a command.</summary>
     private long BacklogMax => Math.Max(BacklogMin, (long)(apply.Costs.BacklogUsMax / apply.EntryUs));
 
     private long Backlog => (long)(core.Status.Last.Index - core.Status.Applied);
@@ -54,17 +54,15 @@ internal sealed class CommandQueue(
         (long backlog, long backlogMax, bool isLasting) = (Backlog, BacklogMax, IsLasting);
         (int wanted, long wantedBytes) = (_waiting.Count + arrived.Length, _bytes + CommitWindow.SizeOf(arrived));
         (long room, long roomBytes) = (backlogMax - backlog, window.RoomFor(wantedBytes));
-        double backlogUs = apply.Costs.BacklogUs;
-        double roomUs = apply.Costs.BacklogUsMax - backlogUs;
+        double roomUs = apply.Costs.RoomUs;
 
         // A few at a time would take a sync each.
         room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, lag.Room);
-        roomUs = roomUs < apply.Costs.BacklogUsMax / 8 ? 0 : roomUs;
         if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes && apply.Costs.UsOf(arrived) < roomUs)
             return;
 
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
-        (int passed, double waitMs) = (0, isLasting ? WaitMs(0, backlogUs) : 0);
+        (int passed, double waitMs) = (0, isLasting ? WaitMs(0, apply.Costs.BacklogUs) : 0);
         for (int at = 0; at < commands.Count; at++)
         {
             // Sessions don't run the machine. Many commands may wait for an opening, and nobody repeats a refused closing.
@@ -86,18 +84,18 @@ internal sealed class CommandQueue(
     }
 
     /// <summary>The core has accepted a batch of calls.</summary>
-    public void OnAppended(ulong lastIndex, ReadOnlySpan<NodeRequest> calls)
+    public void OnAppended(ulong firstIndex, ReadOnlySpan<NodeRequest> calls)
     {
         long bytes = CommitWindow.SizeOf(calls);
         lag.OnAppended(calls.Length, bytes);
-        window.OnAppended(lastIndex, bytes);
-        apply.Costs.OnAppended(calls);
+        window.OnAppended(firstIndex + (ulong)calls.Length - 1, bytes);
+        apply.Costs.OnAppended(firstIndex, calls);
     }
 
     /// <summary>Puts all waiting commands in front of those that have arrived.</summary>
     public void ReleaseAll(List<NodeRequest> commands) => Release(from: 0, _waiting.Count, commands);
 
-    /// <summary>The same if this node doesn't lead, or hands its leadership over.</summary>
+    /// <summary>The same if this node doesn't lead, hands its leadership over, or ends the group.</summary>
     public void StepDown(List<NodeRequest> commands)
     {
         ReleaseAll(commands);
@@ -108,7 +106,7 @@ internal sealed class CommandQueue(
     public void RefuseLate()
     {
         (long nowUs, bool isLasting, int kept) = (node.Clock.MonotonicUs, IsLasting, 0);
-        (long ahead, long bytesAhead, double usAhead) = (Backlog, 0, _waiting.Count > 0 ? apply.Costs.BacklogUs : 0);
+        (long ahead, long bytesAhead, double usAhead) = (Backlog, 0, apply.Costs.BacklogUs);
         for (int at = 0; at < _waiting.Count; at++)
         {
             NodeRequest command = _waiting[at];

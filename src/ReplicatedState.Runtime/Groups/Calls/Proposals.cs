@@ -121,6 +121,7 @@ internal sealed class Proposals(
     /// <summary>Refuses the calls that weren't proposed yet, and leaves the group's room to the others, because it ends.</summary>
     public void Abandon(string why)
     {
+        queue.StepDown(_arrived);
         Refuse(ReplyStatus.NodeStopped, why);
         window.Clear();
     }
@@ -256,7 +257,7 @@ internal sealed class Proposals(
 
         Span<NodeRequest> calls = CollectionsMarshal.AsSpan(_arrived).Slice(from, count);
         telemetry.OnAppended(result.FirstIndex, calls);
-        queue.OnAppended(result.FirstIndex + (ulong)count - 1, calls);
+        queue.OnAppended(result.FirstIndex, calls);
         for (int i = 0; i < count; i++)
         {
             _arrived[from + i].ReleasePayload();

@@ -3,12 +3,18 @@ using ReplicatedState.Consensus;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Tells the headrooms of a leader's machine and of its shard how far the voters lag, and how fast they are.</summary>
-internal sealed class VoterLag(RaftCore core, ApplyLoop apply, Headroom machine, CommitTurns commits)
+/// <remarks>
+/// Groups that share cores become quicker when they get fewer commands, and would use up the headroom. So while it is kept, an entry counts
+/// with the time that it took under the full load, or with the voters' time if that is less.
+/// </remarks>
+internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers workers, Headroom machine, CommitTurns commits)
 {
     private readonly Dictionary<RaftId, (ulong Applied, ulong AtLastLook)> _members = [];
     private (long Calls, long Bytes) _appended;
     private long _entryBytes;
     private long _lookedAtMs;
+    private double _fullLoadMs;
+    private double _applyMsMin;
 
     /// <summary>Whether the machine's headroom is kept.</summary>
     public bool SlowsMachine => machine.IsKept;
@@ -16,7 +22,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, Headroom machine,
     /// <summary>The number of commands that the machine's headroom lets follow now.</summary>
     public long Room => machine.RoomFor(ApplyMs, core.Clock.MonotonicMs);
 
-    private double ApplyMs => apply.EntryUs / 1000;
+    private double ApplyMs => Math.Max(apply.EntryUs / 1000, _applyMsMin);
 
     /// <inheritdoc cref="ApplyLag.OnClaim"/>
     public void OnClaim(RaftId member, ulong index)
@@ -44,6 +50,10 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, Headroom machine,
         if (core.Role != RaftRole.Leader)
             _members.Clear();
         double commitMs = commits.Limit.MsFor(_entryBytes, nowMs);
+
+        // An earlier time that other workers can't explain was a pause, or that of other commands.
+        double presentMs = apply.EntryUs / 1000;
+        _applyMsMin = _fullLoadMs = Math.Clamp(machine.IsKept ? _fullLoadMs : 0, presentMs, presentMs * Math.Max(1, workers.Count));
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
             if (!_members.TryGetValue(voter, out var known))
@@ -55,7 +65,8 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, Headroom machine,
                 continue;
             double lag = (double)core.Status.Applied - known.Applied;
             double entriesPerMs = (double)(known.Applied - known.AtLastLook) / Math.Max(1, nowMs - _lookedAtMs);
-            machine.Add(voter, lag * ApplyMs, entriesPerMs * ApplyMs);
+            _applyMsMin = Math.Min(_applyMsMin, 1 / entriesPerMs);
+            machine.Add(voter, lag * _fullLoadMs, entriesPerMs * _fullLoadMs);
             commits.Headroom.Add(voter, lag * commitMs, entriesPerMs * commitMs);
         }
 

@@ -86,6 +86,7 @@ internal sealed class TestCluster
             Raft = _raft,
             Storage = new StorageOptions { Path = "/data", ReserveBytes = 0 },
             Shards = 1,
+            Processors = 2,
         });
         Nodes.Add(node);
         return node;

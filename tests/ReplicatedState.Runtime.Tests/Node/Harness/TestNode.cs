@@ -172,9 +172,9 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
         return order;
     }
 
-    public Inspection Carry(GroupOperationKind kind, string? target = null)
+    public Inspection Carry(GroupOperationKind kind, string? target = null, string machine = TestCluster.Machine)
     {
-        var operation = new Inspection { Kind = kind, Machine = TestCluster.Machine, Target = target };
+        var operation = new Inspection { Kind = kind, Machine = machine, Target = target };
         Running!.Carry(operation);
         return operation;
     }
