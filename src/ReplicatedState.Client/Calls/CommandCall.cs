@@ -139,12 +139,9 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         return RetryAtOnce();
     }
 
-    public override ConsensusException End(ConsensusException refusal) => MayHaveExecuted
-        ? new CommandOutcomeUnknownException(
-            $"The command was sent and may have been executed. The call ended with: {refusal.Message}", refusal)
-        : refusal;
+    public override ConsensusException End(ConsensusException refusal) => MayHaveExecuted ? Failures.ToUnknownOutcome(refusal) : refusal;
 
-    protected override void LeaveSlowNode() => _ = Route.LeaderSearch.LeaveUnlessLeaderAsync();
+    protected override void LeaveSlowNode() => _ = Route.LeaderSearch.CheckSlowLeaderAsync();
 
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {

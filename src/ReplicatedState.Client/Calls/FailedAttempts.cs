@@ -6,6 +6,7 @@ internal sealed class FailedAttempts
     private (string Node, string? Reason) _lastFailure;
     private (string Node, string? Reason) _otherFailure;
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
+    private (string Node, string? Reason) _lastLost;
     private Dictionary<string, ConsensusException>? _overloads;
 
     /// <summary>The last reply that said that its attempt wasn't executed; null if there was none.</summary>
@@ -19,6 +20,8 @@ internal sealed class FailedAttempts
     {
         _overloads?.Remove(endpoint.Address);
         NoteFailure(endpoint.Address, reply.Message);
+        if (reply.Delivery == Delivery.Lost)
+            _lastLost = _lastFailure;
         if (LastRefusal is NotLeaderException redirect
             && endpoint.Address.Equals(redirect.LeaderAddress, StringComparison.OrdinalIgnoreCase))
             _unreachedLeader = (redirect.LeaderAddress, reply.Message, reply.Delivery == Delivery.Lost);
@@ -38,6 +41,24 @@ internal sealed class FailedAttempts
         // A leader has taken the call since the last refusal, so that one no longer says why the call fails.
         LastRefusal = null;
         NoteFailure(endpoint.Address, reply.Message);
+        _lastLost = _lastFailure;
+    }
+
+    /// <summary>The call's time has ended while it waited for a reply.</summary>
+    public void NoteOutOfTime(IClientEndpoint endpoint)
+    {
+        if (_lastLost.Reason is null)
+            _lastLost = (endpoint.Address, "the call's time ended before the reply");
+    }
+
+    /// <summary>The error of a command that may have been executed. A later refusal doesn't say which attempt that was.</summary>
+    public CommandOutcomeUnknownException ToUnknownOutcome(ConsensusException refusal)
+    {
+        string lost = _lastLost.Reason?.TrimEnd('.') is { } reason && !refusal.Message.Contains(reason, StringComparison.Ordinal)
+            ? $" An attempt at {_lastLost.Node} has no result: {reason}."
+            : "";
+        return new CommandOutcomeUnknownException(
+            $"The command was sent and may have been executed.{lost} The call ended with: {refusal.Message}", refusal);
     }
 
     /// <summary>The error of a call that has used up its lifetime or its retries.</summary>

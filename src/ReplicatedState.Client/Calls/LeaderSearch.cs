@@ -25,13 +25,18 @@ internal sealed class LeaderSearch(
             return;
         try
         {
-            if (await FindAsync(silent).ConfigureAwait(false) is not { Other: { } found })
+            foreach (IClientEndpoint asked in directory.Besides(silent))
+            {
+                if (await AskAsync(asked, silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
+                    continue;
+                _found = found;
+                if (ReferenceEquals(reader.Current, silent))
+                    reader.TryFollow(found, silent);
+                foreach (PreferredEndpoint preferred in nearest)
+                    preferred.Leave(silent);
+                silent.EndCalls($"the node stopped answering, and {found} is the leader");
                 return;
-            if (ReferenceEquals(reader.Current, silent))
-                reader.TryFollow(found, silent);
-            foreach (PreferredEndpoint preferred in nearest)
-                preferred.Leave(silent);
-            silent.EndCalls($"the node stopped answering, and {found} is the leader");
+            }
         }
         finally
         {
@@ -39,29 +44,21 @@ internal sealed class LeaderSearch(
         }
     }
 
-    /// <summary>Sends later commands to another node, unless the present one is named as the leader.</summary>
+    /// <summary>Sends later commands to the leader that another node names, or to the next node if none does.</summary>
     /// <remarks>A follower would redirect the commands too, but large ones would first take the link that its replication needs.</remarks>
-    public async Task LeaveUnlessLeaderAsync()
+    public async Task CheckSlowLeaderAsync()
     {
         IClientEndpoint slow = leader.Current;
-        if (await FindAsync(slow).ConfigureAwait(false) is { Other: null, IsConfirmed: false })
-            leader.Leave(slow);
-    }
-
-    /// <summary>Asks each of the other nodes once, until one names another leader, and follows that one.</summary>
-    private async Task<(string? Other, bool IsConfirmed)> FindAsync(IClientEndpoint suspect)
-    {
-        bool isConfirmed = false;
-        foreach (IClientEndpoint asked in directory.Besides(suspect))
+        foreach (IClientEndpoint asked in directory.Besides(slow))
         {
-            if (await AskAsync(asked, suspect).ConfigureAwait(false) is not { } found)
+            if (await AskAsync(asked, slow).ConfigureAwait(false) is not { } found)
                 continue;
-            if (leader.TryFollow(found, suspect))
-                return (_found = found, false);
-            isConfirmed |= found.Equals(suspect.Address, StringComparison.OrdinalIgnoreCase);
+            if (leader.TryFollow(found, slow))
+                _found = found;
+            return;
         }
 
-        return (null, isConfirmed);
+        leader.Leave(slow);
     }
 
     private async Task<string?> AskAsync(IClientEndpoint node, IClientEndpoint suspect)

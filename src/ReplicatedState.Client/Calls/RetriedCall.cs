@@ -79,7 +79,8 @@ internal abstract partial class RetriedCall
     /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
     protected virtual CancelledCalls? Cancelled => null;
 
-    private FailedAttempts Failures => field ??= new FailedAttempts();
+    /// <summary>Why the attempts so far have failed.</summary>
+    protected FailedAttempts Failures => field ??= new FailedAttempts();
 
     /// <summary>Gives the call to a client, and starts its lifetime.</summary>
     protected void Attach(CallEnvironment environment)
@@ -113,6 +114,7 @@ internal abstract partial class RetriedCall
         catch (OperationCanceledException e) when (e.Message != PendingReply.CancelledUnsent)
         {
             MayHaveExecuted = true;
+            Failures.NoteOutOfTime(endpoint);
             throw;
         }
 

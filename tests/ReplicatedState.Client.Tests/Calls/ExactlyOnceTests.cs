@@ -51,6 +51,24 @@ public sealed class ExactlyOnceTests
         Assert.Contains("Still replicating.", (await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => call)).Message);
     }
 
+    [Theory]
+    [InlineData(true, "the connection broke")]
+    [InlineData(false, "It is OutcomeUnknown")]
+    public async Task An_unknown_outcome_names_its_attempt_although_later_ones_were_refused(bool isLost, string reason)
+    {
+        EndpointReply first = isLost ? Reply.Lost() : Reply.Of(ReplyStatus.OutcomeUnknown);
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => ++attempts == 1 ? first : Reply.Of(ReplyStatus.NoLeader));
+        await using var client = new TestClient(cluster, options => options.Resilience.MaxRetries = 2);
+
+        Task<string> call = client.CommandAsync("x");
+        await client.AdvanceUntilEndAsync(call);
+
+        Assert.Contains(
+            $"An attempt at a:1 has no result: {reason}. The call ended with: It is NoLeader.",
+            (await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => call)).Message);
+    }
+
     [Fact]
     public async Task An_unknown_outcome_is_retried_with_the_same_sequence()
     {
