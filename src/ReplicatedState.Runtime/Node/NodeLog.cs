@@ -142,9 +142,9 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(
         29,
         LogLevel.Warning,
-        "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. Check "
-        + "the followers' disks and their free space, and whether large packets reach them (MTU). Large commands can also take this long "
-        + "to compress or to cross a slow link")]
+        "Group {Group} ({GroupName}): a majority answers heartbeats, but has stored no entry for {WaitedMs} ms, so commands wait. That "
+        + "is expected while a follower that the majority needs catches up. Otherwise check the followers' disks and their free space, and "
+        + "whether large packets reach them (MTU). Large commands can also take this long to compress or to cross a slow link")]
     public partial void CommitStandsStill(GroupId group, string groupName, long waitedMs);
 
     [LoggerMessage(

@@ -24,6 +24,18 @@ public sealed partial class SlowMachineTests
         Assert.InRange(machines.Run(ms: 2000, followerMs: 1), 0.97, 1);
     }
 
+    [Fact]
+    public void A_pause_of_the_leader_does_not_tie_it_to_a_voter_that_cannot_catch_up()
+    {
+        var machines = new ParallelMachines(callers: 400, instances: 2);
+        machines.Run(ms: 1000, followerMs: 2);
+
+        machines.PauseLeader(ms: 150);
+        machines.Run(ms: 3000, followerMs: 2);
+
+        Assert.InRange(machines.Run(ms: 2000, followerMs: 2), 0.97, 1);
+    }
+
     [Theory]
     [InlineData(2)]
     [InlineData(Stopped)]

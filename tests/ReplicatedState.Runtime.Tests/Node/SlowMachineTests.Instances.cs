@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -21,7 +22,7 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
-    public void A_burst_to_all_instances_at_once_fills_their_logs_with_the_work_that_the_cores_have_time_for()
+    public void A_burst_to_all_instances_at_once_fills_their_logs_only_with_their_shares_of_the_cores()
     {
         TestCluster cluster = SlowInstances(40);
         StepFor(cluster, 1000);
@@ -35,8 +36,35 @@ public sealed partial class SlowMachineTests
 
         StepFor(cluster, 100);
 
-        // Half a second of two cores, and the least share of each instance.
-        Assert.InRange(BacklogOfAll(cluster), 1000, 1000 + (40 * 8));
+        // The nth instance gets an nth of half a second.
+        Assert.InRange(BacklogOfAll(cluster), 1000, 2200);
+    }
+
+    [Theory]
+    [InlineData(1, false, 250)]
+    [InlineData(3, false, 125)]
+    [InlineData(3, true, 500)]
+    public void Instances_with_very_slow_commands_leave_another_one_its_share_of_the_cores(int slow, bool areRetired, int share)
+    {
+        TestCluster cluster = SlowInstances(1 + slow);
+        string[] others = [.. cluster.Machines.Skip(1).Select(static machine => machine.Name)];
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "speak" ? 400_000 : 0));
+        foreach (TestCall first in others.Select(other => cluster.Leader.Command(Tally.Speak(), machine: other)))
+            cluster.StepUntil(() => first.IsComplete);
+        StepFor(cluster, 1000);
+        cluster.Held.Hold(static name => name == "storage");
+        foreach (string other in others.SelectMany(static other => Enumerable.Repeat(other, 10)))
+            cluster.Leader.Command(Tally.Speak(), machine: other);
+        StepFor(cluster, 100);
+        GroupDirectory groups = cluster.Leader.Running!.RunningParts.Groups;
+        foreach (GroupReplica retired in others.Where(_ => areRetired).Select(other => groups.Find(other)!))
+            retired.Shard.Post(ShardMail.EndGroup(retired));
+
+        for (int i = 0; i < 1000; i++)
+            cluster.Leader.Command(Tally.Add("b", 1), machine: TestCluster.Machine);
+        StepFor(cluster, 100);
+
+        Assert.InRange(1000 - cluster.Leader.Group()!.QueuedCommands, share - 5, share + 5);
     }
 
     [Fact]

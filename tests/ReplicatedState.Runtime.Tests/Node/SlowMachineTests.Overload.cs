@@ -70,6 +70,23 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_leader_whose_machine_has_work_does_not_blame_the_disks_for_the_entries_that_it_has_just_appended()
+    {
+        TestCluster cluster = SlowCluster(1);
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        Send(cluster, Tally.Add("b", 1), 1);
+        StepFor(cluster, 10);
+        cluster.Held.Hold(static name => name != "shard 0");
+        Send(cluster, Tally.Add("b", 1), 100);
+        StepFor(cluster, 10);
+
+        TestCall late = cluster.Leader.Command(Tally.Add("b", 1), cluster.Leader.Running!.RunningParts.Node.Clock.MonotonicMs + 30);
+        cluster.StepUntil(() => late.IsComplete);
+
+        Assert.Contains("faster than the machine applies them", late.Message);
+    }
+
+    [Fact]
     public void The_status_shows_the_queue()
     {
         TestCluster cluster = SlowCluster(1);

@@ -83,6 +83,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
     /// <summary>How often the machine was lent to apply or answer.</summary>
     public long HandOvers { get; private set; }
 
+    /// <inheritdoc cref="GroupMachineSlot.IsLent"/>
+    public bool IsOnWorker => _machine.IsLent;
+
     /// <inheritdoc cref="MachineLoans.CallMs"/>
     public long CallMs => _loans.CallMs;
 

@@ -104,7 +104,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
             (ownUs, BacklogUs) = (ownUs + (command.Unapplied * us), BacklogUs + (command.Unapplied * WithHandOvers(us)));
         }
 
-        shard.Add((long)ownUs - _ownUs);
+        shard.Replace(_ownUs, (long)ownUs);
         _ownUs = (long)ownUs;
     }
 

@@ -38,12 +38,12 @@ internal sealed class CommandQueue(
     private bool IsLasting =>
         core.Clock.MonotonicMs < _fullUntilMs && core.Clock.MonotonicMs - _fullSinceMs >= node.Options.Raft.ElectionTimeoutMinMs;
 
-    /// <summary>Names the stage at which most of the backlog waits.</summary>
+    /// <summary>Names the stage at which most of the backlog waits, unless the machine has work anyway.</summary>
     private string Cause =>
         lag.SlowsMachine || window.AwaitsVoter ? "Commands arrive faster than the group can take them while a voter catches up."
         : window.AwaitsOthers ? "The commands of all instances arrive faster than the disks or the network can commit them."
         : Backlog == 0 ? "Too many commands have arrived at once."
-        : 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
+        : !apply.IsOnWorker && 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
             ? "Commands arrive faster than the disks or the network can commit them."
             : "Commands arrive faster than the machine applies them.";
 

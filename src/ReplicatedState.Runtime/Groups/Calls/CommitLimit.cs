@@ -31,7 +31,7 @@ internal sealed class CommitLimit(NodeContext node)
     private long _trustedUntilMs = long.MinValue;
 
     /// <summary>The bytes that wait for their commit.</summary>
-    public long Bytes { get; set; }
+    public long Bytes { get; private set; }
 
     /// <summary>The limit.</summary>
     public long BytesMax => (long)Math.Clamp(_bytesPerMs * TargetMs, LeastBytes, _provenBytes);
@@ -59,7 +59,10 @@ internal sealed class CommitLimit(NodeContext node)
         return new Start(nowMs, Bytes, _committedBytes, _progressAtMs);
     }
 
-    /// <summary>Learns from the commit of a batch. The caller lowers <see cref="Bytes"/>.</summary>
+    /// <summary>Frees the room of bytes that are committed, or that nobody waits for.</summary>
+    public void Release(long bytes) => Bytes -= bytes;
+
+    /// <summary>Learns from the commit of a batch.</summary>
     public void OnCommitted(in Start start, long bytes, long nowMs)
     {
         (_committedBytes, _progressAtMs) = (_committedBytes + bytes, nowMs);

@@ -81,7 +81,7 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
 
         for (ulong committed = Committed; _batches.TryPeek(out Batch batch) && batch.LastIndex <= committed; _batches.Dequeue())
         {
-            _own.Bytes -= batch.Bytes;
+            _own.Release(batch.Bytes);
             _own.OnCommitted(batch.Own, batch.Bytes, NowMs);
             _shared.OnCommitted(batch.Shared, batch.Bytes, NowMs);
             _overdueAtMs = NowMs + _shared.OverdueMs;
@@ -95,7 +95,7 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     public void Clear()
     {
         _batches.Clear();
-        _own.Bytes = 0;
+        _own.Release(_own.Bytes);
         ShareAtMost(0);
     }
 
@@ -110,7 +110,7 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     {
         if (_sharedBytes <= bytes)
             return;
-        _shared.Bytes -= _sharedBytes - bytes;
+        _shared.Release(_sharedBytes - bytes);
         _sharedBytes = bytes;
         if (bytes == 0)
             turns.BusyGroups--;

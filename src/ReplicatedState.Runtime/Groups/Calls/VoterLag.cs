@@ -13,6 +13,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
     private (long Calls, long Bytes) _appended;
     private long _entryBytes;
     private long _lookedAtMs;
+    private double _entryMsAtLastLook;
     private double _fullLoadMs;
     private double _applyMsMin;
 
@@ -50,10 +51,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
         if (core.Role != RaftRole.Leader)
             _members.Clear();
         double commitMs = commits.Limit.MsFor(_entryBytes, nowMs);
-
-        // An earlier time that other workers can't explain was a pause, or that of other commands.
-        double presentMs = apply.EntryUs / 1000;
-        _applyMsMin = _fullLoadMs = Math.Clamp(machine.IsKept ? _fullLoadMs : 0, presentMs, presentMs * Math.Max(1, workers.Count));
+        double applyMs = _applyMsMin = MsUnderFullLoad();
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
             if (!_members.TryGetValue(voter, out var known))
@@ -65,12 +63,23 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
                 continue;
             double lag = (double)core.Status.Applied - known.Applied;
             double entriesPerMs = (double)(known.Applied - known.AtLastLook) / Math.Max(1, nowMs - _lookedAtMs);
-            _applyMsMin = Math.Min(_applyMsMin, 1 / entriesPerMs);
-            machine.Add(voter, lag * _fullLoadMs, entriesPerMs * _fullLoadMs);
+            double voterMs = Math.Min(applyMs, 1 / entriesPerMs);
+            _applyMsMin = Math.Min(_applyMsMin, voterMs);
+            machine.Add(voter, lag * voterMs, entriesPerMs * applyMs);
             commits.Headroom.Add(voter, lag * commitMs, entriesPerMs * commitMs);
         }
 
         (_lookedAtMs, _appended) = (nowMs, default);
         machine.Judge(nowMs);
+    }
+
+    /// <summary>The longest time of an entry since the headroom is kept, but not that of a pause or of earlier commands.</summary>
+    private double MsUnderFullLoad()
+    {
+        double entryMs = apply.EntryUs / 1000;
+        double lastingMs = Math.Min(entryMs, _entryMsAtLastLook);
+        _entryMsAtLastLook = entryMs;
+        _fullLoadMs = Math.Clamp(machine.IsKept ? _fullLoadMs : 0, lastingMs, entryMs * Math.Max(1, workers.Count));
+        return Math.Max(_fullLoadMs, entryMs);
     }
 }

@@ -14,6 +14,8 @@ internal sealed class ParallelMachines
     private readonly string[] _workers;
     private readonly Dictionary<TestNode, int> _turns = [];
     private bool _hasApplied;
+    private long _commandUs = 1000;
+    private long _pauseUs;
 
     public ParallelMachines(int callers, int instances = 1)
     {
@@ -28,7 +30,7 @@ internal sealed class ParallelMachines
         HookedTally.Hook = call =>
         {
             _hasApplied |= call == "apply";
-            _cluster.Nodes.ForEach(node => node.TurnUs += call == "apply" ? 1000 : 0);
+            _cluster.Nodes.ForEach(node => node.TurnUs += call == "apply" ? _commandUs : 0);
         };
         Run(ms: 1000, followerMs: 1);
     }
@@ -61,6 +63,9 @@ internal sealed class ParallelMachines
         return (double)succeeded / ms;
     }
 
+    /// <summary>The leader's next command seems to take so long.</summary>
+    public void PauseLeader(int ms) => _pauseUs = ms * 1000;
+
     private static void Allow(TestNode node, Predicate<string> worker)
     {
         node.Actors.Release();
@@ -74,7 +79,7 @@ internal sealed class ParallelMachines
     /// <summary>A worker ends the command that it was given in an earlier millisecond.</summary>
     private void EndOneCommand(TestNode node)
     {
-        _hasApplied = false;
+        (_hasApplied, _commandUs) = (false, 1000 + (node == _leader ? _pauseUs : 0));
         for (int tried = 0; tried < _workers.Length && !_hasApplied; tried++)
         {
             string next = _workers[(_turns[node] = _turns.GetValueOrDefault(node) + 1) % _workers.Length];
@@ -82,6 +87,7 @@ internal sealed class ParallelMachines
             _cluster.Scheduler.RunUntilIdle();
         }
 
+        _pauseUs = node == _leader && _hasApplied ? 0 : _pauseUs;
         Allow(node, static _ => false);
         _cluster.Nodes.ForEach(static each => each.TurnUs = 0);
     }
