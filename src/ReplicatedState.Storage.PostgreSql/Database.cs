@@ -36,6 +36,7 @@ internal sealed class Database : IDisposable
         Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";
         _source = new NpgsqlSlimDataSourceBuilder(settings.ConnectionString) { Name = "ReplicatedState" }
             .EnableTransportSecurity()
+            .EnableArrays()
             .ConfigureTypeLoading(static types => types.EnableTypeLoading(false))
             .Build();
     }

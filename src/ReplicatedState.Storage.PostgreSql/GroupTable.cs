@@ -16,17 +16,33 @@ internal static class GroupTable
         """;
 
     private const string Columns = "term, vote, commit_index, base_index, base_term, last_index, snapshot, checksum";
-    private const string Values = "$2, $3, $4, $5, $6, $7, $8, $9";
+    private const int Numbers = 7;
 
-    public static void Save(NpgsqlBatch batch, PostgresGroup group)
+    private const string Upsert = $"""
+        INSERT INTO groups SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (group_id) DO UPDATE SET ({Columns}) = (
+            excluded.term, excluded.vote, excluded.commit_index, excluded.base_index, excluded.base_term, excluded.last_index,
+            excluded.snapshot, excluded.checksum)
+        """;
+
+    /// <summary>Saves the rows with one statement, because planning one takes the server longer than writing a row.</summary>
+    public static void Save(NpgsqlBatch batch, IReadOnlyCollection<PostgresGroup> groups)
     {
-        (HardState hard, LogPosition logBase, ulong last, SnapshotMeta meta) = group.State;
-        ulong[] numbers = [group.Id.Value, hard.Term, hard.Vote.Value, hard.Commit, logBase.Index, logBase.Term, last];
-        var snapshot = new ArrayBufferWriter<byte>();
-        SnapshotMetaEncoding.Write(snapshot, meta);
-        batch.Add(
-            $"INSERT INTO groups VALUES ($1, {Values}) ON CONFLICT (group_id) DO UPDATE SET ({Columns}) = ({Values})",
-            [.. numbers, snapshot.WrittenSpan.ToArray(), RowChecksum.Of(numbers, snapshot.WrittenSpan)]);
+        if (groups.Count == 0)
+            return;
+        long[][] columns = [.. Enumerable.Range(0, Numbers).Select(_ => new long[groups.Count])];
+        (byte[][] snapshots, int[] checksums) = (new byte[groups.Count][], new int[groups.Count]);
+        foreach ((int row, PostgresGroup group) in groups.Index())
+        {
+            (HardState hard, LogPosition logBase, ulong last, SnapshotMeta meta) = group.State;
+            ulong[] numbers = [group.Id.Value, hard.Term, hard.Vote.Value, hard.Commit, logBase.Index, logBase.Term, last];
+            var snapshot = new ArrayBufferWriter<byte>();
+            SnapshotMetaEncoding.Write(snapshot, meta);
+            for (int column = 0; column < Numbers; column++)
+                columns[column][row] = (long)numbers[column];
+            (snapshots[row], checksums[row]) = (snapshot.WrittenSpan.ToArray(), RowChecksum.Of(numbers, snapshot.WrittenSpan));
+        }
+
+        batch.Add(Upsert, [.. columns, snapshots, checksums]);
     }
 
     /// <summary>Reads all groups, and checks them against their entries.</summary>
@@ -43,7 +59,7 @@ internal static class GroupTable
 
     private static PostgresGroup Decode(NpgsqlDataReader row)
     {
-        ulong[] numbers = [.. Enumerable.Range(0, 7).Select(row.GetUInt64)];
+        ulong[] numbers = [.. Enumerable.Range(0, Numbers).Select(row.GetUInt64)];
         ReadOnlySpan<byte> snapshot = row.GetFieldValue<byte[]>(7);
         if (RowChecksum.Of(numbers, snapshot) != row.GetInt32(8))
             throw new InvalidDataException($"the row of group {numbers[0]} doesn't fit its checksum");

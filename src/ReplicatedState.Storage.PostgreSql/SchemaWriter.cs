@@ -178,12 +178,9 @@ internal sealed class SchemaWriter : IDisposable
             _transactions,
             groups.Count > 0 ? _link!.Transactions : 0,
             ++_sent);
+        GroupTable.Save(batch, groups);
         foreach (PostgresGroup group in groups)
-        {
-            GroupTable.Save(batch, group);
             EntryTable.Delete(batch, group);
-        }
-
         batch.ExecuteNonQuery();
         if (count.Rows != 1)
             throw TakenOver();

@@ -5,8 +5,8 @@ using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Benchmarks.Storage;
 
-/// <summary>Appends durable batches to a store or, without one, their payloads to a growing file, and counts the time.</summary>
-internal sealed class Appender(DataDirectory directory, ILogStore? store, int batch, int payloadBytes) : IDisposable
+/// <summary>Appends durable batches to a store's logs or, without one, their payloads to a growing file, and counts the time.</summary>
+internal sealed class Appender(DataDirectory directory, ILogStore? store, int batch, int payloadBytes, int logs = 1) : IDisposable
 {
     private const ulong CompactionEntries = 100_000;
     private readonly IStorageFile _raw = directory.Disk.Open(Path.Combine(directory.Path, "raw"), FileOpenMode.New);
@@ -18,7 +18,7 @@ internal sealed class Appender(DataDirectory directory, ILogStore? store, int ba
     /// <summary>The milliseconds of each batch, with the maintenance that followed it.</summary>
     public List<double> BatchMs { get; } = [];
 
-    public double EntriesPerSecond => 1000.0 * batch / BatchMs.Average();
+    public double EntriesPerSecond => 1000.0 * batch * logs / BatchMs.Average();
 
     public double PercentileMs(int percent) => BatchMs.Order().ElementAt(BatchMs.Count * percent / 100);
 
@@ -47,7 +47,8 @@ internal sealed class Appender(DataDirectory directory, ILogStore? store, int ba
 
     private void AppendRaw()
     {
-        _raw.Write((long)_last * payloadBytes, _payloads);
+        for (int log = 0; log < logs; log++)
+            _raw.Write((((long)_last * logs) + (log * batch)) * payloadBytes, _payloads);
         _raw.SyncData();
         _last += (ulong)batch;
     }
@@ -58,13 +59,17 @@ internal sealed class Appender(DataDirectory directory, ILogStore? store, int ba
         var slab = new PayloadSlab(_payloads);
         for (int i = 0; i < batch; i++)
             _entries[i] = new Entry(++_last, 1, EntryKind.Command, 0, new Payload(slab, i * payloadBytes, payloadBytes));
-        log.Write(default, Persist.OfFirstEntries(hardState, _entries, replaceFrom: null));
+        for (uint group = 0; group < logs; group++)
+            log.Write(new GroupId(group), Persist.OfFirstEntries(hardState, _entries, replaceFrom: null));
         log.Sync();
-        if (_last - _compacted >= CompactionEntries)
+        if ((_last - _compacted) * (ulong)logs >= CompactionEntries)
         {
             _compacted = _last;
-            log.SetSnapshot(default, SnapshotMeta.None with { Index = _last, Term = 1 });
-            log.Compact(default, new LogPosition(_last, 1));
+            for (uint group = 0; group < logs; group++)
+            {
+                log.SetSnapshot(new GroupId(group), SnapshotMeta.None with { Index = _last, Term = 1 });
+                log.Compact(new GroupId(group), new LogPosition(_last, 1));
+            }
         }
 
         log.Maintain();
