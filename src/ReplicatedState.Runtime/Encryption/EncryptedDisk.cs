@@ -53,7 +53,7 @@ internal sealed class EncryptedDisk(IDisk disk, KeyRing keys) : IDisk
 
     public IDisposable Lock(string path) => disk.Lock(path);
 
-    private sealed class NewFile(IStorageFile file, FileEncryptor encryptor) : IStorageFile
+    private sealed class NewFile(IStorageFile file, FileEncryptor encryptor) : IStorageFile, IEndsWithSync
     {
         private long _written;
         private bool _isFinished;
@@ -61,6 +61,8 @@ internal sealed class EncryptedDisk(IDisk disk, KeyRing keys) : IDisk
         public string Path => file.Path;
 
         public long Length { get; private set; }
+
+        public IStorageFile Below => file;
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using ReplicatedState.Consensus;
 using ReplicatedState.CrashSweep;
 using ReplicatedState.Runtime.Encryption;
@@ -80,6 +81,33 @@ public sealed class EncryptedRecordTests
         Assert.Throws<InvalidSnapshotException>(() => file.Read(read.Length, new byte[1]));
         file.Read(read.Length - 100, read.AsSpan(^100..));
         Assert.True(content.AsSpan().StartsWith(read));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_large_snapshot_is_synced_in_parts_when_it_is_written_and_when_it_is_received(bool isEncrypted)
+    {
+        IDisk disk = isEncrypted ? new EncryptedDisk(_disk, KeysOn(_disk)) : _disk;
+        (SnapshotStore own, SnapshotStore other) = (new(disk, "/data/own"), new(disk, "/data/other"));
+        var header = new SnapshotHeader(Guid.Empty, Group, SnapshotMeta.None with { Index = 1, Term = 1 }, "machine", 1);
+        StoredSnapshot written;
+        using (SnapshotWriter writer = own.Create(header))
+        {
+            long before = _disk.Syncs;
+            writer.Write(new byte[SnapshotOutput.UnsyncedBytesMax * 5 / 2]);
+            Assert.Equal(2, _disk.Syncs - before);
+            written = writer.Complete();
+        }
+
+        using IStorageFile file = own.OpenFile(written);
+        using SnapshotReceiver receiver = other.Receive(Group, header.Meta.Position, file.Length, written.Sha256);
+        long syncs = _disk.Syncs;
+        foreach (ReadOnlyMemory<byte> piece in file.Pieces())
+            receiver.Append(receiver.ReceivedBytes, piece.Span);
+
+        Assert.Equal(2, _disk.Syncs - syncs);
+        Assert.Equal<byte>(written.Sha256, receiver.Complete().Sha256);
     }
 
     [Fact]

@@ -17,6 +17,7 @@ public sealed class SnapshotReceiver : IDisposable
     private readonly string _part;
     private readonly ImmutableArray<byte> _sha256;
     private readonly IStorageFile _file;
+    private readonly SnapshotOutput _output;
 
     internal SnapshotReceiver(
         IDisk disk, GroupId group, LogPosition position, string path, string part, long sizeBytes, ImmutableArray<byte> sha256)
@@ -29,6 +30,7 @@ public sealed class SnapshotReceiver : IDisposable
         _sha256 = sha256;
         SizeBytes = sizeBytes;
         _file = disk.Open(part, FileOpenMode.ExistingOrNew);
+        _output = new SnapshotOutput(_file);
         if (_file.Length > sizeBytes)
             _file.SetLength(0);
         ReceivedBytes = _file.Length;
@@ -58,7 +60,7 @@ public sealed class SnapshotReceiver : IDisposable
         if (piece.Length > SizeBytes - offset)
             throw new InvalidSnapshotException(
                 $"A snapshot of {SizeBytes} bytes was announced, and a piece at {offset} has {piece.Length}: {_part}.");
-        _file.Write(offset, piece);
+        _output.Write(offset, piece);
         ReceivedBytes += piece.Length;
         return true;
     }
@@ -98,7 +100,7 @@ public sealed class SnapshotReceiver : IDisposable
     {
         byte[] bytes = new byte[Math.Min(ReceivedBytes, 256 * 1024)];
         for (long offset = 0; offset < ReceivedBytes; offset += bytes.Length)
-            _file.Write(offset, bytes.AsSpan(0, _file.Read(offset, bytes)));
+            _output.Write(offset, bytes.AsSpan(0, _file.Read(offset, bytes)));
     }
 
     /// <summary>Closes the file, and keeps the received bytes.</summary>

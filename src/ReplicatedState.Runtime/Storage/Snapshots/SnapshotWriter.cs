@@ -17,6 +17,7 @@ public sealed class SnapshotWriter : IBufferWriter<byte>, IDisposable
     private readonly string _path;
     private readonly string _aside;
     private readonly IStorageFile _file;
+    private readonly SnapshotOutput _output;
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private byte[] _buffer = new byte[SnapshotFileFormat.ChunkHeaderBytes + SnapshotFileFormat.ChunkBytesMax];
     private int _buffered;
@@ -33,6 +34,7 @@ public sealed class SnapshotWriter : IBufferWriter<byte>, IDisposable
         _path = path;
         _aside = path + SnapshotStore.UnfinishedSuffix;
         _file = disk.Open(_aside, FileOpenMode.ExistingOrNew);
+        _output = new SnapshotOutput(_file);
         try
         {
             _file.SetLength(0);
@@ -143,7 +145,7 @@ public sealed class SnapshotWriter : IBufferWriter<byte>, IDisposable
 
     private void Append(ReadOnlySpan<byte> bytes)
     {
-        _file.Write(_fileLength, bytes);
+        _output.Write(_fileLength, bytes);
         _hash.AppendData(bytes);
         _fileLength += bytes.Length;
     }
