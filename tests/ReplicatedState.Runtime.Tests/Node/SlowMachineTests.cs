@@ -183,6 +183,20 @@ public sealed partial class SlowMachineTests : IDisposable
     }
 
     [Fact]
+    public void A_snapshot_is_taken_when_the_replay_of_a_small_log_would_take_ten_seconds()
+    {
+        TestCluster cluster = OneNode();
+        TestNode node = cluster.Leader;
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 10_000 : 0));
+        Run(node, cluster, 990);
+        Assert.Equal(0UL, node.Group()!.SnapshotIndex);
+
+        Run(node, cluster, 990);
+
+        Assert.InRange(node.Group()!.SnapshotIndex, 1000UL, 1020UL);
+    }
+
+    [Fact]
     public void The_status_says_how_long_a_snapshot_paused_the_machine()
     {
         TestCluster cluster = OneNode();

@@ -20,13 +20,19 @@ public sealed class SnapshotTimingTests
     [InlineData(500, 16 * MiB, 0, 15_000, 0.5)] // the largest of them
     public void The_snapshot_pressure_reaches_1_at_the_first_limit(
         ulong entries, long bytes, long snapshotBytes, long elapsedMs, double expected) =>
-        Assert.Equal(expected, SnapshotTiming.Pressure(Limits, entries, bytes, snapshotBytes, elapsedMs), 0.01);
+        Assert.Equal(expected, SnapshotTiming.Pressure(Limits, entries, bytes, snapshotBytes, elapsedMs, applyUs: 0), 0.01);
+
+    [Theory]
+    [InlineData(0, 10, 1.0)]
+    [InlineData(100_000_000, 50, 0.5)]
+    public void A_larger_snapshot_allows_a_longer_replay(long snapshotBytes, int seconds, double expected) =>
+        Assert.Equal(expected, SnapshotTiming.Pressure(Limits, 1, 0, snapshotBytes, 0, seconds * 1_000_000L), 0.01);
 
     [Fact]
     public void Limits_of_zero_are_off()
     {
         var off = new RaftOptions { SnapshotThreshold = 0, SnapshotIntervalMs = 0, SnapshotLogBytes = 0 };
-        Assert.Equal(0, SnapshotTiming.Pressure(off, 1_000_000, 1_000 * MiB, 0, 1_000_000_000));
+        Assert.Equal(0, SnapshotTiming.Pressure(off, 1_000_000, 1_000 * MiB, 0, 1_000_000_000, 1_000_000_000));
     }
 
     [Theory]
@@ -127,6 +133,52 @@ public sealed class SnapshotTimingTests
         Assert.True(leader.Leads());
         Assert.True(leader.Group()!.SnapshotIndex > 1500, "the log was compacted many times");
         Assert.All(cluster.Nodes, node => Assert.Equal(0, node.Group()!.SnapshotsInstalled));
+    }
+
+    [Theory]
+    [InlineData(1, false, 0)]
+    [InlineData(3, false, 1)]
+    [InlineData(1, true, 1)]
+    public void A_follower_that_is_down_keeps_its_entries_while_they_are_smaller_than_a_large_snapshot(
+        int snapshots, bool isOrdered, int installs)
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = 1, SnapshotLogBytes = 10_000 });
+        (TestNode leader, TestNode follower) = (cluster.Leader, cluster.Nodes.First(static node => !node.Leads()));
+        int commands = 0;
+        WriteUntil(() => commands > 300);
+        WriteUntilSnapshot();
+        int halfway = commands + 70;
+        WriteUntil(() => commands > halfway);
+        follower.Kill();
+        cluster.RunFor(5000);
+
+        for (int i = 0; i < snapshots; i++)
+            WriteUntilSnapshot();
+        WriteUntil(static () => true);
+        if (isOrdered)
+            leader.Carry(Runtime.Node.GroupOperationKind.Snapshot);
+        cluster.RunFor(1000);
+        follower.Start();
+
+        cluster.AssertReplicasBecomeEqual();
+        Assert.Equal(installs, follower.Group()!.SnapshotsInstalled);
+
+        void WriteUntilSnapshot()
+        {
+            ulong before = leader.Group()!.SnapshotIndex;
+            WriteUntil(() => leader.Group()!.SnapshotIndex > before);
+        }
+
+        // The state has the size of 100 commands.
+        void WriteUntil(Func<bool> done)
+        {
+            do
+            {
+                leader.Command(Tally.Add($"{commands++ % 100,1000}", 1));
+                cluster.RunFor(20);
+            }
+            while (!done() && commands < 5000);
+        }
     }
 
     private static RaftOptions Raft => TestCluster.Raft with { SnapshotThreshold = 300, TrailingLogs = 1000 };

@@ -131,7 +131,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
 
         while (_batch.TakePostponed() is { } query)
             _reads.Add(query, ReadMode.Linearizable);
-        OnApplied(_batch.Applied);
+        OnApplied(_batch.Applied, _batch.ApplyUs);
         AwaitsStateHash |= _batch.Applied.OrdersStateHash;
         _batch.EarlierQueriesUs = _areEntriesNext ? _batch.QueriesUs : 0;
         _batch.ReturnReads(_reads);
@@ -248,16 +248,16 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _pace.Count(run.Count, longest, began);
         _cost.Count(run.Count, now - began);
         if (run.Count > 0)
-            OnApplied(run);
+            OnApplied(run, now - began);
         return (longest <= ApplyPace.StretchUsMax && !needsWorker) || !HasMore;
     }
 
     /// <summary>A quick machine may have a rare slow command. And a migration copies the whole state twice.</summary>
     private bool NeedsWorker(in Entry entry) => _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.IsSlow(entry));
 
-    private void OnApplied(in AppliedRun run)
+    private void OnApplied(in AppliedRun run, long elapsedUs)
     {
-        _backlog.Add(run.Count, run.Bytes, _core.Clock.MonotonicMs);
+        _backlog.Add(run.Count, run.Bytes, elapsedUs, _core.Clock.MonotonicMs);
         _core.OnApplied(_machine.Applied);
         Costs.Publish();
         if (run.HasCommand && _group.Id == GroupId.System)

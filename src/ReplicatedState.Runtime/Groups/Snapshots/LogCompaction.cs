@@ -66,7 +66,7 @@ internal sealed class LogCompaction(
         _isPostponed = node.IsLogHeld && !space.IsLow; // a backup whose target hangs must not fill the disk
         if (_isPostponed)
             return;
-        ulong newBase = Target(snapshotIndex);
+        ulong newBase = Target(snapshotIndex, isOrdered);
         if (newBase <= log.Base.Index)
             return;
         var position = new LogPosition(newBase, log.TermAt(newBase));
@@ -76,7 +76,7 @@ internal sealed class LogCompaction(
         node.Log.LogCompacted(group.Id, group.Name, newBase, snapshotIndex);
     }
 
-    private ulong Target(ulong snapshotIndex)
+    private ulong Target(ulong snapshotIndex, bool isOrdered)
     {
         RaftOptions raft = node.Options.Raft;
         ulong trailing = (ulong)raft.TrailingLogs;
@@ -84,9 +84,13 @@ internal sealed class LogCompaction(
         ulong target = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, trailing);
         ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
         ulong snapshotInEntries = space.IsLow ? 0 : backlog.SnapshotInEntries;
+
+        // A member that is down may only restart. A large snapshot is more to send than its entries, but an operator wants the space.
+        bool isLarge = raft.SnapshotLogBytes > 0 && backlog.SnapshotBytes > raft.SnapshotLogBytes;
+        ulong heldForUnreachable = isLarge && !isOrdered ? snapshotInEntries : 0;
         foreach (RaftId member in core.Status.Configuration.Members())
         {
-            if (!reports.IsAround(member, core.Clock.MonotonicMs) || core.ProgressOf(member) is not { } progress)
+            if (core.ProgressOf(member) is not { } progress)
                 continue;
 
             // A member without space takes no entries, so a leader that kept them for it would never make room.
@@ -97,13 +101,16 @@ internal sealed class LogCompaction(
             ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
 
             // A full lane starts a probe too, and its follower is only slow. A leader that is short of space can't wait to find out.
-            bool isUnreachable = progress.State == ProgressState.Probe
-                && has == progress.Match
-                && (space.IsLow || peers.Find(member) is not { IsConnected: true });
+            bool isUnreachable = !reports.IsAround(member, core.Clock.MonotonicMs)
+                || (progress.State == ProgressState.Probe
+                    && has == progress.Match
+                    && (space.IsLow || peers.Find(member) is not { IsConnected: true }));
             if (progress.State == ProgressState.Replicate && has > snapshotIndex)
                 _recipients.Remove(member);
-            ulong heldMax = Math.Max(longest, snapshotInEntries * (_recipients.Contains(member) ? RecipientTimesMax : 1));
-            if (has >= log.Base.Index && has + heldMax >= snapshotIndex && !isUnreachable)
+            ulong heldMax = isUnreachable
+                ? heldForUnreachable
+                : Math.Max(longest, snapshotInEntries * (_recipients.Contains(member) ? RecipientTimesMax : 1));
+            if (has >= log.Base.Index && has + heldMax >= snapshotIndex)
                 target = Math.Min(target, has);
         }
 

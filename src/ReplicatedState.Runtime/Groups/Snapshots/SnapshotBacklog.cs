@@ -4,10 +4,13 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed class SnapshotBacklog(long nowMs)
 {
     private long _entries;
-    private (long Entries, long Bytes, long AtMs) _before;
+    private (long Entries, long Bytes, long ApplyUs, long AtMs) _before;
 
     /// <summary>The size of the entries that were applied since.</summary>
     public long Bytes { get; private set; }
+
+    /// <summary>The time that they took, and that a restart would take to replay them.</summary>
+    public long ApplyUs { get; private set; }
 
     /// <summary>The size of the last snapshot; 0 before the first.</summary>
     public long SnapshotBytes { get; private set; }
@@ -20,23 +23,24 @@ internal sealed class SnapshotBacklog(long nowMs)
     public ulong SnapshotInEntries { get; private set; }
 
     /// <summary>Entries were applied.</summary>
-    public void Add(long entries, long bytes, long nowMs)
+    public void Add(long entries, long bytes, long applyUs, long nowMs)
     {
         if (_entries == 0 && entries > 0)
             SinceMs = nowMs;
-        (_entries, Bytes) = (_entries + entries, Bytes + bytes);
+        (_entries, Bytes, ApplyUs) = (_entries + entries, Bytes + bytes, ApplyUs + applyUs);
     }
 
     /// <summary>A snapshot was taken or installed.</summary>
     public void Reset(long snapshotBytes, long nowMs)
     {
         SnapshotInEntries = (ulong)((double)snapshotBytes * _entries / Math.Max(1, Bytes));
-        _before = (_entries, Bytes, SinceMs);
-        (_entries, Bytes) = (0, 0);
+        _before = (_entries, Bytes, ApplyUs, SinceMs);
+        (_entries, Bytes, ApplyUs) = (0, 0, 0);
         SnapshotBytes = snapshotBytes;
         SinceMs = nowMs;
     }
 
     /// <summary>The last snapshot wasn't written, so the log before it counts again. Its size stays known.</summary>
-    public void Restore() => (_entries, Bytes, SinceMs) = (_entries + _before.Entries, Bytes + _before.Bytes, _before.AtMs);
+    public void Restore() => (_entries, Bytes, ApplyUs, SinceMs) =
+        (_entries + _before.Entries, Bytes + _before.Bytes, ApplyUs + _before.ApplyUs, _before.AtMs);
 }

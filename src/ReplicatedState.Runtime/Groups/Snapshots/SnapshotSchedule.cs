@@ -44,7 +44,8 @@ internal sealed class SnapshotSchedule(
         machine.Applied > index ? machine.Applied - index : 1,
         backlog.Bytes,
         backlog.SnapshotBytes,
-        elapsedMs);
+        elapsedMs,
+        backlog.ApplyUs);
 
     private bool IsThisMembersTurn(double pressure, long nowMs)
     {

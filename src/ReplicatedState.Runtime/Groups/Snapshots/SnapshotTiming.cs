@@ -24,13 +24,17 @@ internal static class SnapshotTiming
 
     private const double StaggerSpan = 0.5;
 
+    /// <summary>How long a restart may replay the log; with a large snapshot, a microsecond for each of its bytes.</summary>
+    private const long ReplayUsMax = 10_000_000;
+
     /// <summary>How near the log is to its next snapshot: 1 if a limit is reached.</summary>
     /// <param name="options">The limits; 0 turns one off.</param>
     /// <param name="entries">Entries applied since the last snapshot.</param>
     /// <param name="bytes">The size of these entries.</param>
     /// <param name="snapshotBytes">The size of the last snapshot: a large state isn't written again for a little log.</param>
     /// <param name="elapsedMs">The time that counts against the interval.</param>
-    public static double Pressure(RaftOptions options, ulong entries, long bytes, long snapshotBytes, long elapsedMs)
+    /// <param name="applyUs">The time that the entries took to apply.</param>
+    public static double Pressure(RaftOptions options, ulong entries, long bytes, long snapshotBytes, long elapsedMs, long applyUs)
     {
         if (entries == 0)
             return 0;
@@ -38,7 +42,11 @@ internal static class SnapshotTiming
         if (options.SnapshotThreshold > 0)
             pressure = (double)entries / options.SnapshotThreshold;
         if (options.SnapshotLogBytes > 0)
+        {
             pressure = Math.Max(pressure, (double)bytes / Math.Max(options.SnapshotLogBytes, snapshotBytes));
+            pressure = Math.Max(pressure, (double)applyUs / Math.Max(ReplayUsMax, snapshotBytes));
+        }
+
         if (options.SnapshotIntervalMs > 0)
             pressure = Math.Max(pressure, (double)elapsedMs / options.SnapshotIntervalMs);
         return pressure;
