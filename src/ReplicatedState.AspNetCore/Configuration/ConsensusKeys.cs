@@ -28,6 +28,7 @@ internal static class ConsensusKeys
         Switch("raft.pre_vote", o => o.Raft.PreVote, (o, v) => o.Raft.PreVote = v),
         Switch("raft.check_quorum", o => o.Raft.CheckQuorum, (o, v) => o.Raft.CheckQuorum = v),
         Time("raft.snapshot_interval", o => o.Raft.SnapshotInterval, (o, v) => o.Raft.SnapshotInterval = v).Live(),
+        Time("raft.snapshot_replay_time", o => o.Raft.SnapshotReplayTime, (o, v) => o.Raft.SnapshotReplayTime = v).Live(),
         Number("raft.snapshot_threshold", o => o.Raft.SnapshotThreshold, (o, v) => o.Raft.SnapshotThreshold = v).Live(),
         Number("raft.trailing_logs", o => o.Raft.TrailingLogs, (o, v) => o.Raft.TrailingLogs = v).Live(),
         Number("raft.log_cache_size", o => o.Raft.LogCacheSize, (o, v) => o.Raft.LogCacheSize = v),

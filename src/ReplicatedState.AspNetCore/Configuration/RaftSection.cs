@@ -29,7 +29,13 @@ public sealed class RaftSection
     public TimeSpan SnapshotInterval { get; set; } = TimeSpan.FromMinutes(30);
 
     /// <summary>
-    /// A snapshot is taken after this many applied entries. 0: only the size of the log and the interval count. Default: 0.
+    /// A snapshot is taken when the entries since the last one took this long to apply, and a second for each MB of that snapshot. That
+    /// limits the time of a restart. Zero: never. Default: 30 seconds.
+    /// </summary>
+    public TimeSpan SnapshotReplayTime { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// A snapshot is taken after this many applied entries. 0: only the size of the log and the two times count. Default: 0.
     /// </summary>
     public int SnapshotThreshold { get; set; }
 

@@ -70,6 +70,7 @@ internal static class NodeFactory
                 ElectionTimeoutMaxMs = (int)LeaseRules.ElectionTimeoutMaxOf(options).TotalMilliseconds,
                 SnapshotIntervalMs = (long)options.Raft.SnapshotInterval.TotalMilliseconds,
                 SnapshotThreshold = options.Raft.SnapshotThreshold,
+                SnapshotReplayMs = (long)options.Raft.SnapshotReplayTime.TotalMilliseconds,
                 SnapshotLogBytes = LogStoreFactory.SnapshotLogBytesOf(options.Storage),
                 TrailingLogs = options.Raft.TrailingLogs,
                 LogCacheSize = options.Raft.LogCacheSize,

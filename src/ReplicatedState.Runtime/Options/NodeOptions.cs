@@ -112,6 +112,7 @@ public sealed record NodeOptions
             Raft = Raft with
             {
                 SnapshotIntervalMs = wanted.Raft.SnapshotIntervalMs,
+                SnapshotReplayMs = wanted.Raft.SnapshotReplayMs,
                 SnapshotThreshold = wanted.Raft.SnapshotThreshold,
                 TrailingLogs = wanted.Raft.TrailingLogs,
                 MaxAppendEntries = wanted.Raft.MaxAppendEntries,

@@ -30,6 +30,12 @@ public sealed record RaftOptions
     public long SnapshotIntervalMs { get; init; } = 30 * 60 * 1000;
 
     /// <summary>
+    /// <c>raft.snapshot_replay_time</c> in milliseconds: a snapshot is taken when the entries since the last one took this long to apply,
+    /// and a second for each MB of that snapshot. 0: never. Default: 30 seconds.
+    /// </summary>
+    public long SnapshotReplayMs { get; init; } = 30_000;
+
+    /// <summary>
     /// <c>raft.snapshot_threshold</c>: a snapshot is taken when this many entries were applied since the last one. 0: never. Default:
     /// 10,000.
     /// </summary>
@@ -136,6 +142,7 @@ public sealed record RaftOptions
             ElectionTimeoutMaxMs >= ElectionTimeoutMinMs,
             $"raft.election_timeout_max is {ElectionTimeoutMaxMs} ms, less than raft.election_timeout_min ({ElectionTimeoutMinMs} ms)");
         NodeOptions.Require(SnapshotIntervalMs >= 0, "raft.snapshot_interval must not be negative");
+        NodeOptions.Require(SnapshotReplayMs >= 0, "raft.snapshot_replay_time must not be negative");
         NodeOptions.Require(SnapshotThreshold >= 0, "raft.snapshot_threshold must not be negative");
         NodeOptions.Require(SnapshotLogBytes >= 0, "the bytes of log before a snapshot must not be negative");
         NodeOptions.Require(MaxClockSkewMs >= 0, "raft.max_clock_skew must not be negative");

@@ -35,6 +35,7 @@ internal static class KeyEffects
         new("raft.pre_vote", "false", e => e.Node.Raft.PreVote, false),
         new("raft.check_quorum", "false", e => e.Node.Raft.CheckQuorum, false),
         new("raft.snapshot_interval", "5m", e => e.Node.Raft.SnapshotIntervalMs, 300_000L),
+        new("raft.snapshot_replay_time", "2m", e => e.Node.Raft.SnapshotReplayMs, 120_000L),
         new("raft.snapshot_threshold", "500", e => e.Node.Raft.SnapshotThreshold, 500L),
         new("raft.trailing_logs", "50", e => e.Node.Raft.TrailingLogs, 50L),
         new("raft.log_cache_size", "77", e => e.Node.Raft.LogCacheSize, 77),

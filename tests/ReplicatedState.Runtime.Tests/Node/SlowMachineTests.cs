@@ -183,11 +183,11 @@ public sealed partial class SlowMachineTests : IDisposable
     }
 
     [Fact]
-    public void A_snapshot_is_taken_when_the_replay_of_a_small_log_would_take_ten_seconds()
+    public void A_snapshot_is_taken_when_the_replay_of_a_small_log_would_take_half_a_minute()
     {
         TestCluster cluster = OneNode();
         TestNode node = cluster.Leader;
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 10_000 : 0));
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 30_000 : 0));
         Run(node, cluster, 990);
         Assert.Equal(0UL, node.Group()!.SnapshotIndex);
 

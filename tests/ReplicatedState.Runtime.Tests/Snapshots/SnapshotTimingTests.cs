@@ -23,7 +23,7 @@ public sealed class SnapshotTimingTests
         Assert.Equal(expected, SnapshotTiming.Pressure(Limits, entries, bytes, snapshotBytes, elapsedMs, applyUs: 0), 0.01);
 
     [Theory]
-    [InlineData(0, 10, 1.0)]
+    [InlineData(0, 30, 1.0)]
     [InlineData(100_000_000, 50, 0.5)]
     public void A_larger_snapshot_allows_a_longer_replay(long snapshotBytes, int seconds, double expected) =>
         Assert.Equal(expected, SnapshotTiming.Pressure(Limits, 1, 0, snapshotBytes, 0, seconds * 1_000_000L), 0.01);
@@ -31,7 +31,7 @@ public sealed class SnapshotTimingTests
     [Fact]
     public void Limits_of_zero_are_off()
     {
-        var off = new RaftOptions { SnapshotThreshold = 0, SnapshotIntervalMs = 0, SnapshotLogBytes = 0 };
+        var off = new RaftOptions { SnapshotThreshold = 0, SnapshotIntervalMs = 0, SnapshotLogBytes = 0, SnapshotReplayMs = 0 };
         Assert.Equal(0, SnapshotTiming.Pressure(off, 1_000_000, 1_000 * MiB, 0, 1_000_000_000, 1_000_000_000));
     }
 

@@ -36,6 +36,7 @@ internal sealed class LogCompaction(
     private long _lastMs;
     private long? _lastTrailing;
     private bool _isPostponed;
+    private bool _isOrderPostponed;
     private ulong? _unreadable;
 
     /// <summary>The log is replayed in place of the snapshot at an index, so it stays until there is a newer one.</summary>
@@ -52,7 +53,7 @@ internal sealed class LogCompaction(
     {
         long interval = space.IsLow ? LowSpaceIntervalMs : node.Options.Advanced.CompactionIntervalMs;
         if (_isPostponed || _lastTrailing != node.Options.Raft.TrailingLogs || (interval > 0 && nowMs - _lastMs >= interval))
-            CompactBehind(log.Snapshot.Index, _isPostponed);
+            CompactBehind(log.Snapshot.Index, _isOrderPostponed);
     }
 
     /// <summary>Compacts the log behind a durable snapshot.</summary>
@@ -64,6 +65,7 @@ internal sealed class LogCompaction(
         if (snapshotIndex == _unreadable || (!isOrdered && !node.Options.Advanced.AutoCompaction))
             return;
         _isPostponed = node.IsLogHeld && !space.IsLow; // a backup whose target hangs must not fill the disk
+        _isOrderPostponed = _isPostponed && (isOrdered || _isOrderPostponed);
         if (_isPostponed)
             return;
         ulong newBase = Target(snapshotIndex, isOrdered);
@@ -76,6 +78,17 @@ internal sealed class LogCompaction(
         node.Log.LogCompacted(group.Id, group.Name, newBase, snapshotIndex);
     }
 
+    /// <summary>A member that is down may only restart. Entries stay for it while they are less work than a large snapshot.</summary>
+    private ulong HeldForRestart()
+    {
+        (RaftOptions raft, long bytes) = (node.Options.Raft, backlog.SnapshotBytes);
+
+        // They stay until the next snapshot, which needs twice its size after the log has grown by as much.
+        if (raft.SnapshotLogBytes == 0 || bytes <= raft.SnapshotLogBytes || space.IsLow || space.FreeBytes / 4 < bytes)
+            return 0;
+        return (ulong)Math.Min(backlog.SnapshotInEntries, SnapshotTiming.ReplayUsMax(raft, bytes) / backlog.EarlierEntryUs);
+    }
+
     private ulong Target(ulong snapshotIndex, bool isOrdered)
     {
         RaftOptions raft = node.Options.Raft;
@@ -84,10 +97,7 @@ internal sealed class LogCompaction(
         ulong target = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, trailing);
         ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
         ulong snapshotInEntries = space.IsLow ? 0 : backlog.SnapshotInEntries;
-
-        // A member that is down may only restart. A large snapshot is more to send than its entries, but an operator wants the space.
-        bool isLarge = raft.SnapshotLogBytes > 0 && backlog.SnapshotBytes > raft.SnapshotLogBytes;
-        ulong heldForUnreachable = isLarge && !isOrdered ? snapshotInEntries : 0;
+        ulong heldForUnreachable = isOrdered ? 0 : HeldForRestart();
         foreach (RaftId member in core.Status.Configuration.Members())
         {
             if (core.ProgressOf(member) is not { } progress)

@@ -22,6 +22,9 @@ internal sealed class SnapshotBacklog(long nowMs)
     /// <summary>How many entries like those before the last snapshot are as large as that snapshot.</summary>
     public ulong SnapshotInEntries { get; private set; }
 
+    /// <summary>The average time of the entries before the last snapshot.</summary>
+    public double EarlierEntryUs => (double)_before.ApplyUs / Math.Max(1, _before.Entries);
+
     /// <summary>Entries were applied.</summary>
     public void Add(long entries, long bytes, long applyUs, long nowMs)
     {

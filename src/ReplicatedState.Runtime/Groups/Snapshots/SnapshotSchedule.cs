@@ -24,7 +24,7 @@ internal sealed class SnapshotSchedule(
     public bool IsDue(long nowMs) =>
         node.Options.Advanced.AutoSnapshot
         && machine.Applied > log.Snapshot.Index
-        && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs - backlog.SinceMs), nowMs) || WouldMakeRoom);
+        && (IsThisMembersTurn(PressureSince(log.Snapshot.Index, nowMs - backlog.SinceMs, backlog.ApplyUs), nowMs) || WouldMakeRoom);
 
     /// <summary>Whether the disk has space for the next snapshot, if the last one had this size.</summary>
     public bool HasRoomFor(long bytes) => space.LowBytes == 0 || bytes < space.FreeBytes / 2;
@@ -33,19 +33,19 @@ internal sealed class SnapshotSchedule(
     public bool IsSpaceLow => space.IsLow;
 
     /// <summary>Whether the log has to be compacted behind a saved snapshot, although no majority has confirmed its state.</summary>
-    /// <remarks>A confirmation takes a few heartbeats, however quickly the log grows.</remarks>
+    /// <remarks>A confirmation takes a few heartbeats, however quickly the log grows. A shorter replay isn't worth the risk.</remarks>
     public bool IsOverdue(ulong savedIndex, long waitedMs) => space.IsLow
         || (waitedMs >= node.Options.Raft.ElectionTimeoutMaxMs
-            && PressureSince(savedIndex, waitedMs) >= SnapshotTiming.ConfirmationPatience);
+            && PressureSince(savedIndex, waitedMs, applyUs: 0) >= SnapshotTiming.ConfirmationPatience);
 
     /// <summary>At least one entry is counted, so that the interval ends a wait in an idle group too.</summary>
-    private double PressureSince(ulong index, long elapsedMs) => SnapshotTiming.Pressure(
+    private double PressureSince(ulong index, long elapsedMs, long applyUs) => SnapshotTiming.Pressure(
         node.Options.Raft,
         machine.Applied > index ? machine.Applied - index : 1,
         backlog.Bytes,
         backlog.SnapshotBytes,
         elapsedMs,
-        backlog.ApplyUs);
+        applyUs);
 
     private bool IsThisMembersTurn(double pressure, long nowMs)
     {

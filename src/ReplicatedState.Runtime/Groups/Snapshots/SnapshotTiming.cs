@@ -24,9 +24,6 @@ internal static class SnapshotTiming
 
     private const double StaggerSpan = 0.5;
 
-    /// <summary>How long a restart may replay the log; with a large snapshot, a microsecond for each of its bytes.</summary>
-    private const long ReplayUsMax = 10_000_000;
-
     /// <summary>How near the log is to its next snapshot: 1 if a limit is reached.</summary>
     /// <param name="options">The limits; 0 turns one off.</param>
     /// <param name="entries">Entries applied since the last snapshot.</param>
@@ -42,15 +39,15 @@ internal static class SnapshotTiming
         if (options.SnapshotThreshold > 0)
             pressure = (double)entries / options.SnapshotThreshold;
         if (options.SnapshotLogBytes > 0)
-        {
             pressure = Math.Max(pressure, (double)bytes / Math.Max(options.SnapshotLogBytes, snapshotBytes));
-            pressure = Math.Max(pressure, (double)applyUs / Math.Max(ReplayUsMax, snapshotBytes));
-        }
-
         if (options.SnapshotIntervalMs > 0)
             pressure = Math.Max(pressure, (double)elapsedMs / options.SnapshotIntervalMs);
-        return pressure;
+        return Math.Max(pressure, applyUs / ReplayUsMax(options, snapshotBytes));
     }
+
+    /// <summary>How long a restart may replay the log. A large snapshot takes far less than a microsecond a byte to write.</summary>
+    public static double ReplayUsMax(RaftOptions options, long snapshotBytes) =>
+        options.SnapshotReplayMs > 0 ? Math.Max(options.SnapshotReplayMs * 1000.0, snapshotBytes) : double.PositiveInfinity;
 
     /// <summary>The pressure at which a member captures.</summary>
     /// <param name="place">Its place among the members in the order of their RaftIds, from 0.</param>
