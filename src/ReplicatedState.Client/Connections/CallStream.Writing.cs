@@ -56,10 +56,10 @@ internal sealed partial class CallStream
         }
         catch (Exception e)
         {
-            // A write can notice the end of a connection before gRPC does, and then reports it as an HTTP error. The reading side notices
-            // the same end and leaves its loop by itself, with the node's message. A write to a call that is over lacks that message.
+            // A write can notice the stream's end, or the node's refusal, before the read does. If it lacks the node's message, the read
+            // ends the stream.
             if (e is not RpcException { Status.Detail.Length: 0 })
-                End(ConnectionFailure.Reason(e));
+                End(ConnectionFailure.Reason(e), ConnectionFailure.RefusalOf(e));
         }
     }
 

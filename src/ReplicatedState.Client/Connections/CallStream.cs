@@ -30,7 +30,8 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private IDialledStream? _call;
     private ulong _lastId;
     private int _messageSizeMax = int.MaxValue;
-    private volatile string? _endReason;
+    private volatile bool _isClosed;
+    private EndpointReply _unsentReply = EndpointReply.NotSent("the connection is closed");
     private bool _retired;
     private volatile bool _isThroughGateway;
     private volatile bool _isNodeUnavailable;
@@ -52,13 +53,10 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     }
 
     /// <summary>True if the stream has ended and accepts no more calls.</summary>
-    public bool IsClosed => _endReason is not null;
+    public bool IsClosed => _isClosed;
 
     /// <summary>True until the node has accepted the stream, or it has ended.</summary>
     public bool IsOpening => Volatile.Read(ref _call) is null && !IsClosed;
-
-    /// <summary>Why the stream has ended; null before.</summary>
-    public string? EndReason => _endReason;
 
     /// <summary>Whether the stream has ended for lack of credentials or of room. Set before it ends.</summary>
     public bool IsRefused { get; set; }
@@ -93,32 +91,29 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary><see cref="ClusterPin.Moves"/> when the stream was created.</summary>
     public int Moves { get; init; }
 
-    /// <summary>Queues a call. Returns false if the stream has ended.</summary>
-    public bool TrySend(in ClientRequest request, CancellationToken cancellationToken, out ValueTask<EndpointReply> reply)
+    /// <summary>Queues a call. If the stream has ended, the call ends like those that were still queued then.</summary>
+    public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
+        ValueTask<EndpointReply> reply;
         lock (_gate)
         {
             if (IsClosed || _retired)
-            {
-                reply = default;
-                return false;
-            }
+                return ValueTask.FromResult(_unsentReply);
 
             if (_outgoing.QueuedBytes > QueuedBytesMax)
             {
-                reply = ValueTask.FromResult(new EndpointReply
+                return ValueTask.FromResult(new EndpointReply
                 {
                     Status = ReplyStatus.Overloaded,
                     Message = $"The client already has {_outgoing.QueuedBytes} bytes of calls that wait to be sent to the node.",
                 });
-                return true;
             }
 
             Enqueue(request, cancellationToken, out reply);
         }
 
         _signal.Set();
-        return true;
+        return reply;
     }
 
     /// <summary>Opens the stream. Returns once the node has accepted it.</summary>
@@ -196,11 +191,12 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
             // These allocate, so they come first: without memory the stream stays open, and its calls still time out.
             var refused = new EndpointReply { Status = refusal, Message = reason };
-            (EndpointReply notSent, EndpointReply lost) = (EndpointReply.NotSent(reason), EndpointReply.Lost(reason));
+            (EndpointReply unsent, EndpointReply sent) =
+                refusal == ReplyStatus.Ok ? (EndpointReply.NotSent(reason), EndpointReply.Lost(reason)) : (refused, refused);
             IsRefused |= refusal != ReplyStatus.Ok;
-            _endReason = reason;
+            (_unsentReply, _isClosed) = (unsent, true);
             foreach ((_, PendingReply pending) in _pending)
-                pending.Settle(refusal != ReplyStatus.Ok ? refused : WasSent(pending) ? lost : notSent);
+                pending.Settle(WasSent(pending) ? sent : unsent);
             _pending.Clear();
             _watches = 0;
             _outgoing.Clear();

@@ -95,11 +95,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
         if (request.Owner is { IsAbandoned: true })
             return ValueTask.FromResult(EndpointReply.NotSent("the client has just moved to another cluster"));
-        if (stream is not null && stream.TrySend(request, cancellationToken, out ValueTask<EndpointReply> reply))
-            return reply;
-
-        // An opening can fail before the call that began it is queued.
-        return ValueTask.FromResult(EndpointReply.NotSent(stream?.EndReason ?? "the connection is closed"));
+        return stream?.SendAsync(request, cancellationToken) ?? ValueTask.FromResult(EndpointReply.NotSent("the connection is closed"));
     }
 
     /// <inheritdoc/>

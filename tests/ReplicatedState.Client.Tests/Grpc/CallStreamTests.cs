@@ -17,10 +17,27 @@ public sealed class CallStreamTests
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
         stream.Attach(new BreakingStream());
-        Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+        ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
         Assert.Equal(Delivery.Lost, (await reply).Delivery);
         Assert.True(stream.IsClosed);
+    }
+
+    [Theory]
+    [InlineData(StatusCode.Unauthenticated, ReplyStatus.Unauthenticated)]
+    [InlineData(StatusCode.PermissionDenied, ReplyStatus.AccessDenied)]
+    public async Task A_refusal_that_a_write_notices_answers_sent_and_late_calls(StatusCode code, ReplyStatus status)
+    {
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        stream.Attach(new BreakingStream(new RpcException(new Status(code, "Not you."))));
+        ValueTask<EndpointReply> sent = stream.SendAsync(default, CancellationToken.None);
+
+        await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
+
+        ValueTask<EndpointReply> late = stream.SendAsync(default, CancellationToken.None);
+        foreach (EndpointReply reply in new[] { await sent, await late })
+            Assert.Equal((Delivery.Answered, status, "Not you."), (reply.Delivery, reply.Status, reply.Message));
+        Assert.True(stream.IsRefused);
     }
 
     [Fact]
@@ -29,8 +46,8 @@ public sealed class CallStreamTests
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
         stream.Attach(new BreakingStream());
         var large = new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[ClientProtocol.BatchSizeTarget] };
-        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> first));
-        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> second));
+        ValueTask<EndpointReply> first = stream.SendAsync(large, CancellationToken.None);
+        ValueTask<EndpointReply> second = stream.SendAsync(large, CancellationToken.None);
 
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
 
@@ -43,16 +60,16 @@ public sealed class CallStreamTests
     {
         using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1024, onSilence: static () => { });
         var large = new ClientRequest { Kind = ClientCallKind.Query, Payload = new byte[1024 * 1024] };
-        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> first));
+        ValueTask<EndpointReply> first = stream.SendAsync(large, CancellationToken.None);
         for (int call = 0; call < 100; call++)
         {
             using var caller = new CancellationTokenSource();
-            Assert.True(stream.TrySend(large, caller.Token, out ValueTask<EndpointReply> cancelled));
+            ValueTask<EndpointReply> cancelled = stream.SendAsync(large, caller.Token);
             await caller.CancelAsync();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(cancelled.AsTask);
         }
 
-        Assert.True(stream.TrySend(large, CancellationToken.None, out ValueTask<EndpointReply> last));
+        ValueTask<EndpointReply> last = stream.SendAsync(large, CancellationToken.None);
         stream.Attach(new BreakingStream());
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
 
@@ -82,7 +99,7 @@ public sealed class CallStreamTests
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
         stream.Attach(new BreakingStream(new InsufficientMemoryException()));
-        Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+        ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
 
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
 
@@ -96,8 +113,8 @@ public sealed class CallStreamTests
         using var huge = new HugePayload();
         var tooLarge = new ClientRequest { Kind = ClientCallKind.Command, Payload = huge.Memory };
         stream.Attach(new BreakingStream());
-        Assert.Throws<OutOfMemoryException>(() => stream.TrySend(tooLarge, CancellationToken.None, out _));
-        Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+        Assert.Throws<OutOfMemoryException>(() => { _ = stream.SendAsync(tooLarge, CancellationToken.None).AsTask(); });
+        ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
         Assert.False(reply.IsCompleted);
 
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
@@ -118,7 +135,7 @@ public sealed class CallStreamTests
         var batch = new List<byte>();
         foreach (byte[] result in results)
         {
-            Assert.True(stream.TrySend(default, CancellationToken.None, out ValueTask<EndpointReply> reply));
+            ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
             replies.Add(reply.AsTask());
             batch.AddRange(Reply(id: (ulong)replies.Count, result));
         }

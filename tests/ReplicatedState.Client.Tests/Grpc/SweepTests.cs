@@ -113,7 +113,7 @@ public sealed class SweepTests : IDisposable
     private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default)
     {
         var request = new ClientRequest { Kind = kind, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
-        Assert.True(_stream.TrySend(request, cancellation, out ValueTask<EndpointReply> reply));
+        ValueTask<EndpointReply> reply = _stream.SendAsync(request, cancellation);
         return reply.AsTask();
     }
 
