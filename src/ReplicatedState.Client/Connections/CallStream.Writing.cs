@@ -59,7 +59,7 @@ internal sealed partial class CallStream
             // A write can notice the stream's end, or the node's refusal, before the read does. If it lacks the node's message, the read
             // ends the stream.
             if (e is not RpcException { Status.Detail.Length: 0 })
-                End(ConnectionFailure.Reason(e), ConnectionFailure.RefusalOf(e));
+                End(ConnectionFailure.Reason(e), RefusalOf(e));
         }
     }
 

@@ -162,7 +162,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         catch (Exception e)
         {
             reason = ConnectionFailure.Reason(e);
-            refusal = ConnectionFailure.RefusalOf(e);
+            refusal = RefusalOf(e);
         }
 
         End(reason, refusal);
@@ -180,6 +180,10 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <summary>Ends the stream. Its pending calls end as <see cref="Delivery.NotSent"/> or <see cref="Delivery.Lost"/>.</summary>
     public void End(string reason) => End(reason, ReplyStatus.Ok);
+
+    /// <summary>A node refuses only at the opening. A proxy can refuse later, when the node may have executed calls.</summary>
+    private ReplyStatus RefusalOf(Exception failure) =>
+        ClientProtocol.AcceptedBy(_call!.Headers) is null ? ConnectionFailure.RefusalOf(failure) : ReplyStatus.Ok;
 
     /// <summary>Ends the stream. If the node refused the caller, its calls are answered with that refusal.</summary>
     private void End(string reason, ReplyStatus refusal)

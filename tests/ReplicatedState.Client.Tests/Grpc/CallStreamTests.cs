@@ -41,6 +41,20 @@ public sealed class CallStreamTests
     }
 
     [Fact]
+    public async Task A_refusal_after_the_node_has_accepted_the_stream_leaves_the_outcome_of_sent_calls_open()
+    {
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        var ofProxy = new RpcException(new Status(StatusCode.Unauthenticated, "The token has expired."));
+        stream.Attach(new BreakingStream(ofProxy) { Headers = ClientProtocol.Accept(1024) });
+        ValueTask<EndpointReply> sent = stream.SendAsync(default, CancellationToken.None);
+
+        await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(Delivery.Lost, (await sent).Delivery);
+        Assert.Equal(Delivery.NotSent, (await stream.SendAsync(default, CancellationToken.None)).Delivery);
+    }
+
+    [Fact]
     public async Task Calls_queued_after_the_last_sent_message_are_reported_as_not_sent()
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
@@ -187,7 +201,7 @@ public sealed class CallStreamTests
 
         public string Transport => "broken";
 
-        public Metadata Headers => Metadata.Empty;
+        public Metadata Headers { get; init; } = Metadata.Empty;
 
         public IReadOnlyList<string>? CertificateNames => null;
 
