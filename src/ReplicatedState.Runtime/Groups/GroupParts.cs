@@ -69,8 +69,9 @@ internal sealed class GroupParts
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
         Loans = new MachineLoans(shard.Workers, group, Core, Machine, mail);
         var costs = new CommandCosts(Machine, shard.Workers.HandOverCost, shard.Backlog);
+        var slowCalls = new SlowCallWarning(node, group.Name, group.Id == GroupId.System ? null : definition?.Manifest);
         Apply = new ApplyLoop(
-            node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, costs, boot.Applied);
+            node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, costs, slowCalls, boot.Applied);
         if (definition is not null)
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
         var versions = new GroupVersions(group, view, Machine, Machines);

@@ -218,4 +218,11 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(54, LogLevel.Warning, "Group {GroupName} is overloaded. {Cause} This warning is logged at most once a minute")]
     public partial void Overloaded(string groupName, string cause);
+
+    [LoggerMessage(
+        55,
+        LogLevel.Warning,
+        "Group {GroupName}: {Call} took {ElapsedMs} ms on the thread that sends heartbeats, which can cause an election. "
+            + "Unless the process was paused, give the slow case a command or query of its own, or split its work")]
+    public partial void HeldShard(string groupName, string call, long elapsedMs);
 }

@@ -92,9 +92,9 @@ public sealed partial class SlowMachineTests
     }
 
     [Theory]
-    [InlineData(0, 1)]
-    [InlineData(1, 0)]
-    public void The_shard_of_a_quick_machine_runs_only_the_first_call_ever_of_a_slow_command(int earlierCalls, int onShard)
+    [InlineData(0)]
+    [InlineData(1)]
+    public void The_shard_of_a_quick_machine_runs_no_call_of_a_slow_command(int earlierCalls)
     {
         TestCluster cluster = WithSlowCommand(1);
         RunAll(cluster, Tally.Speak(), earlierCalls);
@@ -106,7 +106,7 @@ public sealed partial class SlowMachineTests
         TestCall[] burst = Send(cluster, Tally.Speak(), 30);
         cluster.RunFor(100);
 
-        Assert.Equal(onShard, burst.Count(static call => call.IsComplete));
+        Assert.DoesNotContain(burst, static call => call.IsComplete);
     }
 
     [Fact]

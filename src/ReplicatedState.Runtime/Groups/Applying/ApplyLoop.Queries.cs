@@ -1,3 +1,6 @@
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Requests;
+
 namespace ReplicatedState.Runtime.Groups;
 
 // Answers quick queries on the shard. What doesn't fit into a slice goes to the worker.
@@ -17,9 +20,9 @@ internal sealed partial class ApplyLoop
                 continue;
             }
 
-            bool isTimeUp = answered < batch.Queries.Count;
+            bool hasRest = answered < batch.Queries.Count;
             _reads.PutBack(batch, answered);
-            if (isTimeUp)
+            if (hasRest)
                 return false;
         }
 
@@ -27,7 +30,7 @@ internal sealed partial class ApplyLoop
     }
 
     /// <summary>
-    /// Answers the batch's queries until the time is up or the lease that confirmed them is void. Returns how many were answered.
+    /// Answers the batch's queries until the time is up, one needs the worker, or their lease is void. Returns how many were answered.
     /// </summary>
     private int AnswerUntil(long until, ReadBatch batch, ref long now, out bool isVoid)
     {
@@ -35,14 +38,23 @@ internal sealed partial class ApplyLoop
         int answered = 0;
         while (answered < batch.Queries.Count && now < until)
         {
-            long began = now;
-            if (!batch.IsByLease)
-                _queries.Answer(batch.Queries[answered]);
-            else if (isVoid = !_queries.TryAnswerByLease(batch.Queries[answered], batch.Confirmed!.Value))
+            NodeRequest query = batch.Queries[answered];
+            uint? id = _group.Id == GroupId.System ? null : QueryTimes.IdOf(query);
+            if (id is not null && _queries.Times.NeedsWorker(id.Value))
+                break;
+            if (batch.IsByLease)
+                isVoid = !_queries.TryAnswerByLease(query, batch.Confirmed!.Value);
+            else
+                _queries.Answer(query);
+
+            // A query that has outlasted its lease counts most of all.
+            (long began, now) = (now, _node.Clock.MonotonicUs);
+            CountQueries(1, now - began, now);
+            if (id is not null)
+                _slowCalls.OnAnswered(id.Value, now - began);
+            if (isVoid)
                 break;
             answered++;
-            now = _node.Clock.MonotonicUs;
-            CountQueries(1, now - began, now);
         }
 
         return answered;

@@ -33,6 +33,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private readonly Queries _queries;
     private readonly Completions _completions;
     private readonly SnapshotBacklog _backlog;
+    private readonly SlowCallWarning _slowCalls;
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
     private readonly CallCost _cost = new();
@@ -45,7 +46,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
         ProposalWaiters waiters, PendingReads reads, Queries queries, Completions completions, SnapshotBacklog backlog, CommandCosts costs,
-        ulong applied)
+        SlowCallWarning slowCalls, ulong applied)
     {
         _node = node;
         _group = group;
@@ -59,6 +60,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _queries = queries;
         _completions = completions;
         _backlog = backlog;
+        _slowCalls = slowCalls;
         _batch = new ApplyBatch(queries, completions, node.Clock);
         _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
         Costs = costs;
@@ -236,7 +238,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
                 run.Add(entry);
                 AwaitsStateHash = run.OrdersStateHash;
                 (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
-                Costs.OnApplied(entry.Index, _machine.Owned.Machine.AppliedCommand, now - entryBegan);
+                AppliedCommand? command = _machine.Owned.Machine.AppliedCommand;
+                Costs.OnApplied(entry.Index, command, now - entryBegan);
+                _slowCalls.OnApplied(entry.Index, command, now - entryBegan);
                 if (AwaitsStateHash || now - stretchBegan > ApplyPace.StretchUsMax)
                     break;
             }
@@ -253,7 +257,8 @@ internal sealed partial class ApplyLoop : IApplyObserver
     }
 
     /// <summary>A quick machine may have a rare slow command. And a migration copies the whole state twice.</summary>
-    private bool NeedsWorker(in Entry entry) => _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.IsSlow(entry));
+    private bool NeedsWorker(in Entry entry) =>
+        _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.NeedsWorker(entry));
 
     private void OnApplied(in AppliedRun run, long elapsedUs)
     {

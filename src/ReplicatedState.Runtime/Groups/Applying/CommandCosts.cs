@@ -14,7 +14,6 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
 
     private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
-    private int _slowCommands;
 
     /// <summary>The first entry that counts as backlog. Those before it come from an earlier leadership.</summary>
     private ulong _firstIndex = None;
@@ -60,8 +59,21 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         return us;
     }
 
-    /// <summary>Whether an entry has a command that is known to be too slow for the shard.</summary>
-    public bool IsSlow(in Entry entry) => _slowCommands > 0 && entry.Kind == EntryKind.Command && HasSlowCommand(entry);
+    /// <summary>Whether an entry has a command that has never run here, or is too slow for the shard.</summary>
+    public bool NeedsWorker(in Entry entry)
+    {
+        if (entry.Kind != EntryKind.Command)
+            return false;
+        try
+        {
+            uint id = GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command);
+            return !_byId.TryGetValue(id, out Command? command) || !command.IsQuick;
+        }
+        catch (InvalidCommandException)
+        {
+            return false; // the machine halts at this entry, and says why
+        }
+    }
 
     /// <summary>Calls have entered the log, from an index on.</summary>
     public void OnAppended(ulong firstIndex, ReadOnlySpan<NodeRequest> calls)
@@ -84,12 +96,8 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         Command command = Find(id);
         if (index >= _firstIndex)
             command.Unapplied = Math.Max(0, command.Unapplied - 1);
-        if (!hasRun)
-            return;
-        bool wasSlow = command.IsSlow;
-        command.Count(elapsedUs);
-        if (command.IsSlow != wasSlow)
-            _slowCommands += wasSlow ? -1 : 1;
+        if (hasRun)
+            command.Count(elapsedUs);
     }
 
     /// <summary>Sums the backlog up, for this group and for its shard.</summary>
@@ -119,18 +127,6 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         _firstIndex = None;
     }
 
-    private bool HasSlowCommand(in Entry entry)
-    {
-        try
-        {
-            return _byId.GetValueOrDefault(GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command))?.IsSlow == true;
-        }
-        catch (InvalidCommandException)
-        {
-            return false; // the machine halts at this entry, and says why
-        }
-    }
-
     private double OwnUsOf(Command command) => command.Cost.IsKnown ? command.Cost.AverageUs : UnknownUs;
 
     private Command Find(uint id) => CollectionsMarshal.GetValueRefOrAddDefault(_byId, id, out _) ??= new Command();
@@ -147,7 +143,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
 
         public int Unapplied { get; set; }
 
-        public bool IsSlow => Cost.AverageUs > ApplyBatch.SliceUsMax;
+        public bool IsQuick => Cost is { IsKnown: true, AverageUs: <= ApplyBatch.SliceUsMax };
 
         public void Count(long elapsedUs)
         {

@@ -24,6 +24,9 @@ internal sealed partial class Queries(
 {
     private long _refreshedAtMs = long.MinValue;
 
+    /// <summary>Which queries may run on the shard.</summary>
+    public QueryTimes Times { get; } = new();
+
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
     {
@@ -105,7 +108,11 @@ internal sealed partial class Queries(
 
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
-        return machine.Query(query.Payload.Memory, body, out code, out message, out applied);
+        long beganUs = node.Clock.MonotonicUs;
+        ReplyStatus status = machine.Query(query.Payload.Memory, body, out code, out message, out applied);
+        if (QueryTimes.IdOf(query) is { } id)
+            Times.Count(id, status, node.Clock.MonotonicUs - beganUs);
+        return status;
     }
 
     /// <summary>

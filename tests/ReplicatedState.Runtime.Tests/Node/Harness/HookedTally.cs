@@ -12,7 +12,7 @@ internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
     private static readonly byte[] Speak = Tally.Speak();
     private readonly Tally _tally = new() { Name = Manifest.Name };
 
-    /// <summary>Gets "apply", "query" or "write", and "speak" after "apply" for that command.</summary>
+    /// <summary>Gets "apply", "query" or "write". For <see cref="Tally.Speak()"/>, "speak" or "report" follows.</summary>
     public static Action<string>? Hook { get; set; }
 
     public static StateMachineManifest Manifest { get; } = new("hooked", 1, 0x7A13, Tally.Manifest.Commands, [], Tally.Manifest.State);
@@ -40,6 +40,8 @@ internal sealed class HookedTally : IReplicatedStateMachine<HookedTally>
     public void Query(ref MessagePackReader query, ref MessagePackWriter reply)
     {
         Hook?.Invoke("query");
+        if (query.Sequence.FirstSpan.SequenceEqual(Speak))
+            Hook?.Invoke("report");
         _tally.Query(ref query, ref reply);
     }
 

@@ -1,0 +1,88 @@
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+// A quick machine gets a call that is new or slow. On the shard, it would hold up the heartbeats.
+public sealed partial class SlowMachineTests
+{
+    private const string HeldShard = "on the thread that sends heartbeats";
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData(ConsistencyLevel.Linearizable)]
+    [InlineData(ConsistencyLevel.BoundedStaleness)]
+    public void Only_the_first_call_of_a_quick_command_or_query_runs_on_a_worker(ConsistencyLevel? level)
+    {
+        TestCluster cluster = QuickCluster();
+        TestCall Speak() => level is null ? cluster.Leader.Command(Tally.Speak()) : cluster.Leader.Query(Tally.Speak(), Of(level.Value));
+
+        Assert.Equal([true, false, false], Enumerable.Range(0, 3).Select(_ => RunsOnWorker(cluster, Speak)));
+    }
+
+    [Fact]
+    public void A_rare_slow_query_runs_on_a_worker_until_it_is_quick_and_other_queries_return_to_the_shard()
+    {
+        TestCluster cluster = QuickCluster();
+        TestCall Report() => cluster.Leader.Query(Tally.Speak());
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "report" ? 5000 : 0));
+        for (int round = 0; round < 2; round++)
+        {
+            Assert.True(RunsOnWorker(cluster, Report));
+            CalmDown(cluster);
+            Assert.False(RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.TotalOf("a"))));
+        }
+
+        HookedTally.Hook = null;
+        Assert.Equal([true, false], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Report)));
+    }
+
+    [Fact]
+    public void A_query_that_was_only_rejected_or_is_unknown_does_not_count_as_quick()
+    {
+        TestCluster cluster = QuickCluster();
+        foreach (byte[] query in new[] { Tally.Reject("NO", "No."), Tally.Unknown() })
+            Assert.Equal([true, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, () => cluster.Leader.Query(query))));
+    }
+
+    [Theory]
+    [InlineData("apply", "the command 'Add' at entry")]
+    [InlineData("query", "the query with the id 1 took 900 ms")]
+    public void A_warning_names_the_call_that_suddenly_held_the_shard_and_the_next_runs_on_a_worker(string slow, string named)
+    {
+        TestCluster cluster = QuickCluster();
+        TestNode node = cluster.Leader;
+        TestCall Call() => slow == "apply" ? node.Command(Tally.Add("a", 1)) : node.Query(Tally.TotalOf("a"));
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == slow ? 900_000 : 0));
+
+        Assert.Equal([false, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Call)));
+
+        Assert.Equal((1, 1), (node.Log.Count(named), node.Log.Count(HeldShard)));
+    }
+
+    private static ReadConsistency Of(ConsistencyLevel level) =>
+        level == ConsistencyLevel.Linearizable ? ReadConsistency.Linearizable : ReadConsistency.BoundedStaleness(TimeSpan.FromSeconds(1));
+
+    private static TestCluster QuickCluster()
+    {
+        TestCluster cluster = OneNode();
+        RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.TotalOf("a")));
+        CalmDown(cluster);
+        return cluster;
+    }
+
+    private static void CalmDown(TestCluster cluster)
+    {
+        cluster.RunFor(3000);
+        Run(cluster.Leader, cluster, 2 * ApplyCallsOfProbation);
+    }
+
+    private static bool RunsOnWorker(TestCluster cluster, Func<TestCall> submit)
+    {
+        long before = cluster.Leader.Group()!.ApplyHandOvers;
+        TestCall call = submit();
+        cluster.RunUntil(() => call.IsComplete);
+        cluster.RunFor(100); // until the next status is published
+        return cluster.Leader.Group()!.ApplyHandOvers > before;
+    }
+}
