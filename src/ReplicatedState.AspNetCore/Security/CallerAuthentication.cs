@@ -18,6 +18,7 @@ internal sealed class CallerAuthentication(
 {
     private const string KeyHeader = "X-API-Key";
     private const string Bearer = "Bearer ";
+    private const string Admin = "admin";
     private readonly TokenValidator? _tokens =
         configuration.Options.AdminApi.AcceptsTokens ? new TokenValidator(configuration.Options.AdminApi, logger) : null;
 
@@ -25,6 +26,9 @@ internal sealed class CallerAuthentication(
 
     /// <summary>Whether callers must identify themselves.</summary>
     public bool IsRequired => configuration.Options.AdminApi.EnableAuth;
+
+    /// <summary>The callers and keys that count now.</summary>
+    public AdminApiSection Section => live.Current.AdminApi;
 
     /// <summary>Returns the caller of a request, or why there is none.</summary>
     public async ValueTask<(Caller? Caller, string Problem)> AuthenticateAsync(HttpContext context)
@@ -53,15 +57,24 @@ internal sealed class CallerAuthentication(
     }
 
     /// <summary>Calls <paramref name="revoke"/> when a caller's role or key changes. A stream is authenticated only once.</summary>
-    public IDisposable? Watch(string name, Action revoke)
+    /// <param name="name">The caller.</param>
+    /// <param name="before"><see cref="Section"/> from before the caller was authenticated, because a reload may have followed.</param>
+    /// <param name="revoke">Ends the caller's stream.</param>
+    public IDisposable Watch(string name, AdminApiSection before, Action revoke)
     {
-        if (EntryOf(name) is not { } before)
-            return null;
-        return ChangeToken.OnChange(live.NextChange, () =>
+        IDisposable watching = ChangeToken.OnChange(live.NextChange, Compare);
+        Compare();
+        return watching;
+
+        void Compare()
         {
-            if (EntryOf(name) is not { } after || (after.Role, after.ApiKey) != (before.Role, before.ApiKey))
+            AdminApiSection now = Section;
+            if (now != before && RightsIn(now) != RightsIn(before))
                 revoke();
-        });
+        }
+
+        (string? Role, string? Key, string? AdminKey) RightsIn(AdminApiSection section) =>
+            (EntryOf(name, section)?.Role, EntryOf(name, section)?.ApiKey, name == Admin ? section.ApiKey : null);
     }
 
     /// <summary>
@@ -140,10 +153,10 @@ internal sealed class CallerAuthentication(
         return new Caller(user.Identity.Name ?? user.FindFirst("sub")?.Value ?? "user", role);
     }
 
-    private AccessRole UserNamed(string name) => EntryOf(name) is { } known ? RoleNamed(known.Role) : AccessRole.None;
+    private AccessRole UserNamed(string name) => EntryOf(name, Section) is { } known ? RoleNamed(known.Role) : AccessRole.None;
 
-    private UserEntry? EntryOf(string name) =>
-        live.Current.AdminApi.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static UserEntry? EntryOf(string name, AdminApiSection section) =>
+        section.Users.FirstOrDefault(user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private static AccessRole Highest(AccessRole a, AccessRole b) => a > b ? a : b;
 
@@ -162,12 +175,12 @@ internal sealed class CallerAuthentication(
     /// <summary>The keys follow the configuration. The <c>admin_api.api_key</c> of the start stays valid: the node uses it.</summary>
     private (byte[], Caller)[] Keys()
     {
-        AdminApiSection section = live.Current.AdminApi;
+        AdminApiSection section = Section;
         if (_keys is { } known && known.Section == section)
             return known.Keys;
         var keys = new List<(byte[], Caller)>();
         foreach (string admin in new[] { configuration.Options.AdminApi.ApiKey, section.ApiKey }.Where(static key => key.Length > 0))
-            keys.Add((HashOf(admin), new Caller("admin", AccessRole.Admin)));
+            keys.Add((HashOf(admin), new Caller(Admin, AccessRole.Admin)));
         foreach (UserEntry user in section.Users.Where(static user => user.ApiKey.Length > 0))
             keys.Add((HashOf(user.ApiKey), new Caller(user.Name, RoleNamed(user.Role))));
         return (_keys = new KnownKeys(section, [.. keys])).Keys;

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Client;
 using ReplicatedState.Runtime.Transport;
@@ -57,7 +58,9 @@ internal sealed partial class PeerPortGuard(
 
     /// <inheritdoc/>
     public IDisposable? Watch(HttpContext request, Action revoke) =>
-        callers.IsRequired && request.Features.Get<ClientIdentity>() is { } client ? callers.Watch(client.Name, revoke) : null;
+        callers.IsRequired && request.Features.Get<ClientIdentity>() is { } client
+            ? callers.Watch(client.Name, request.Features.GetRequiredFeature<AdminApiSection>(), revoke)
+            : null;
 
     private GrpcStatus? CheckPeer(HttpContext context, ConnectionIdentity? connection)
     {
@@ -96,6 +99,8 @@ internal sealed partial class PeerPortGuard(
 
     private async ValueTask<GrpcStatus?> CheckClientAsync(HttpContext context)
     {
+        if (callers.IsRequired)
+            context.Features.Set(callers.Section);
         (Caller? caller, string problem) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
         if (caller is null)
             return new GrpcStatus(StatusCode.Unauthenticated, problem);

@@ -1,4 +1,6 @@
 using System.Net;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Tests.Observability;
 using ReplicatedState.Client;
 
@@ -6,6 +8,7 @@ namespace ReplicatedState.AspNetCore.Tests.Security;
 
 public sealed class SecretChangeTests
 {
+    private const string First = "the-secret-of-the-start";
     private const string Old = "the-secret-from-before";
     private const string New = "the-secret-from-here-on";
 
@@ -43,6 +46,40 @@ public sealed class SecretChangeTests
         node.Change("admin_api.users.billing.api_key", New);
 
         await Assert.ThrowsAsync<UnauthenticatedException>(() => stock.LastAsync().AsTask());
+    }
+
+    [Fact]
+    public async Task An_admin_key_that_was_set_and_replaced_without_a_restart_ends_the_open_stream_of_its_client()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["admin_api.enable_auth"] = "true", ["admin_api.api_key"] = First } };
+        await node.StartAsync();
+        node.Change("admin_api.api_key", Old);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { node.PeerAddress }, Security = { ApiKey = Old } });
+        var stock = new StockClient(client.Machine("stock"));
+        await stock.PutAsync(1);
+
+        node.Change("admin_api.api_key", New);
+
+        await Assert.ThrowsAsync<UnauthenticatedException>(() => stock.LastAsync().AsTask());
+    }
+
+    [Theory]
+    [InlineData("billing", true)]
+    [InlineData("dashboard", false)]
+    public async Task A_key_that_changes_while_a_stream_opens_ends_only_the_stream_of_that_caller(string caller, bool isRevoked)
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["admin_api.enable_auth"] = "true" } };
+        (node.Keys["admin_api.users.billing.role"], node.Keys["admin_api.users.billing.api_key"]) = ("operator", Old);
+        (node.Keys["admin_api.users.dashboard.role"], node.Keys["admin_api.users.dashboard.api_key"]) = ("viewer", First);
+        await node.StartAsync();
+        CallerAuthentication callers = node.Get<CallerAuthentication>();
+        AdminApiSection whenAuthenticated = callers.Section;
+        node.Change("admin_api.users.billing.api_key", New);
+        bool wasRevoked = false;
+
+        using IDisposable watching = callers.Watch(caller, whenAuthenticated, () => wasRevoked = true);
+
+        Assert.Equal(isRevoked, wasRevoked);
     }
 
     [Theory]
