@@ -84,6 +84,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
     {
         if (group.CallMs > BehindMsMax)
             return $"The machine of group '{group.Name}' has been in one command or query for {group.CallMs / 1000} s.";
+        if (!group.HasCaughtUp && group.ReadsSnapshotAt is { } index)
+            return $"Group '{group.Name}' restores its state: it reads the snapshot at entry {index}. A large one takes long.";
         ulong committed = Math.Max(group.Commit, group.LeaderCommit);
         if (!group.HasCaughtUp && group.Applied >= committed)
             return $"Group '{group.Name}' restores its state: it waits to learn from its leader how many entries are committed.";
@@ -95,12 +97,19 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         return null;
     }
 
+    /// <summary>Describes each member to which this node has no stream.</summary>
+    public static string[] Disconnected(NodeStatus status) => [.. status.Members
+        .Where(static member => !member.IsConnected)
+        .Select(static member => $"'{member.Name}' at {member.PeerAddress} ({WhyDisconnected(member)})")];
+
+    /// <summary>A member is blamed only after an attempt has failed or taken long, which isn't so when this node starts.</summary>
+    private static string WhyDisconnected(MemberStatus member) =>
+        member.Trouble ?? (member.IsUnreachable ? "it doesn't answer" : "this node is still connecting to it");
+
     /// <summary>Names the disconnected members, because a group without a leader usually lacks a majority.</summary>
     private static string DisconnectedMembers(NodeStatus status)
     {
-        string[] disconnected = [.. status.Members
-            .Where(static member => !member.IsConnected)
-            .Select(static member => $"'{member.Name}' at {member.PeerAddress} ({member.Trouble ?? "it doesn't answer"})")];
+        string[] disconnected = Disconnected(status);
         return disconnected.Length == 0
             ? ""
             : $" {disconnected.Length} of {status.Members.Count} members are disconnected: {string.Join(", ", disconnected)}.";

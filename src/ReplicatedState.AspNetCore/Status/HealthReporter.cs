@@ -57,13 +57,8 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
     private static bool ClusterLeads(NodeStatus status, GroupStatus? main) =>
         main?.Role == RaftRole.Leader && status.State is NodeState.Running or NodeState.Stopping;
 
-    private static string? DisconnectedOf(NodeStatus status)
-    {
-        string[] missing = [.. status.Members
-            .Where(static member => !member.IsConnected)
-            .Select(static member => $"'{member.Name}' at {member.PeerAddress} ({member.Trouble ?? "it doesn't answer"})")];
-        return missing.Length == 0 ? null : $"Not connected: {string.Join(", ", missing)}.";
-    }
+    private static string? DisconnectedOf(NodeStatus status) =>
+        NodeHealth.Disconnected(status) is { Length: > 0 } missing ? $"Not connected: {string.Join(", ", missing)}." : null;
 
     private static string? LagOf(NodeStatus status) => status.Groups
         .Where(static group => group.HaltReason is null)

@@ -200,7 +200,7 @@ internal sealed class ClusterFormation(
                     : $"waiting for '{peer.Name}' at {peer.Address}.";
             if (greeting.Cluster is { } formed)
                 return $"'{peer.Name}' belongs to the cluster {formed}; waiting to be taken in. "
-                    + $"Where '{node.Options.Name}' isn't one of its founders, add it there: POST /consensus/cluster/nodes "
+                    + $"A founder only has to wait. If '{node.Options.Name}' is a further node, add it: POST /consensus/cluster/nodes "
                     + $"(IClusterAdmin.AddMemberAsync(\"{node.Options.Name}\")).";
             if (!greeting.PeerNames.SequenceEqual(names))
                 return $"'{peer.Name}' is configured with the peers {string.Join(", ", greeting.PeerNames)}, "

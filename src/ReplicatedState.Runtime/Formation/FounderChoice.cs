@@ -49,7 +49,7 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
             return null;
         return peers.Find(member.Node)?.Refusal
             ?? $"'{member.Name}' belongs to the cluster {member.Cluster}; waiting to be taken in. "
-            + $"Where '{node.Options.Name}' isn't one of its founders, add it there: POST /consensus/cluster/nodes. "
+            + $"A founder only has to wait. If '{node.Options.Name}' is a further node, add it: POST /consensus/cluster/nodes. "
             + "If that cluster is gone for good, restart this node.";
     }
 

@@ -80,6 +80,7 @@ internal sealed class StatusReport(
             IsLeaderSilent = catchingUp.SilenceMs > 2L * node.Options.Raft.ElectionTimeoutMaxMs,
             CallMs = apply.CallMs,
             HasCaughtUp = machine.IsFilled && catchingUp.HasCaughtUp,
+            ReadsSnapshotAt = installation.Reading,
             IsQuiescent = quiescence.IsQuiescent,
             LastTerm = status.Last.Term,
             Activity = DescribeActivity(),

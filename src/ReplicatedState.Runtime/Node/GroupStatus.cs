@@ -118,6 +118,9 @@ public sealed record GroupStatus(
     /// <summary>Whether the replica has applied everything that was committed when the node came back. Until then its calls wait.</summary>
     public bool HasCaughtUp { get; init; }
 
+    /// <summary>The index of the snapshot that the replica is reading to replace its state; null if it reads none.</summary>
+    internal ulong? ReadsSnapshotAt { get; init; }
+
     /// <summary>Whether the group has no work, so that this replica shares its node's heartbeats instead of exchanging its own.</summary>
     public bool IsQuiescent { get; init; }
 

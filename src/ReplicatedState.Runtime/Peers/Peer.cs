@@ -102,6 +102,7 @@ internal sealed class Peer : IDisposable
         Interlocked.Increment(ref _connects);
         EntryLaneBrokeAtMs = long.MinValue;
         Greeting = greeting;
+        Volatile.Write(ref _trouble, null);
     }
 
     /// <summary>Records why the control stream can't be opened.</summary>

@@ -25,6 +25,10 @@ public sealed class LagTests
     public void A_replica_that_has_not_caught_up_says_what_it_waits_for(ulong unapplied, string reason) =>
         Assert.Equal($"Group 'kv' restores its state: {reason}", NodeHealth.LagOf(With(unapplied)));
 
+    [Fact]
+    public void A_replica_that_reads_its_snapshot_says_so() =>
+        Assert.Contains("the snapshot at entry 9.", NodeHealth.LagOf(With(3) with { ReadsSnapshotAt = 9 }), StringComparison.Ordinal);
+
     private static GroupStatus With(ulong unapplied) => new(
         new GroupId(1), "kv", "kv", 1, RaftRole.Follower, RaftId.None, null, null, Term: 1, Commit: 7 + unapplied, Applied: 7,
         1, 7 + unapplied, 0, 0, 0, 0, null, null, Configuration: null!, CommittedConfiguration: null!, []);
