@@ -85,6 +85,40 @@ public sealed partial class SlowMachineTests : IDisposable
     }
 
     [Fact]
+    public void A_stopped_follower_loses_entries_that_are_smaller_than_the_state_but_slow_to_replay()
+    {
+        TestCluster cluster = SlowCluster(3, StoppedFollower.Raft with { SnapshotReplayMs = 1 }, commandMs: 0);
+        var stopped = new StoppedFollower(cluster);
+        ulong stoppedAt = stopped.Leader.Group()!.Applied;
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 5000 : 0));
+        stopped.WritePastSnapshot();
+        stopped.WritePastSnapshot();
+
+        Assert.InRange(stopped.Leader.Group()!.SnapshotIndex - stoppedAt, 25UL, 80UL);
+        Assert.True(stopped.NeedsSnapshot());
+    }
+
+    [Fact]
+    public void The_status_says_which_snapshot_a_restarted_node_is_reading()
+    {
+        TestCluster cluster = OneNode();
+        TestNode node = cluster.Leader;
+        Run(node, cluster, 10);
+        node.Carry(GroupOperationKind.Snapshot);
+        cluster.RunUntil(() => node.Group()!.SnapshotIndex > 0);
+        ulong index = node.Group()!.SnapshotIndex;
+        node.Kill();
+        cluster.Held.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
+        node.Start();
+        cluster.RunFor(1000);
+        Assert.Equal(index, node.Group()!.ReadsSnapshotAt);
+
+        cluster.Held.Release();
+        cluster.RunFor(1000);
+        Assert.Null(node.Group()!.ReadsSnapshotAt);
+    }
+
+    [Fact]
     public void The_status_says_how_long_a_snapshot_paused_the_machine()
     {
         TestCluster cluster = OneNode();

@@ -135,52 +135,6 @@ public sealed class SnapshotTimingTests
         Assert.All(cluster.Nodes, node => Assert.Equal(0, node.Group()!.SnapshotsInstalled));
     }
 
-    [Theory]
-    [InlineData(1, false, 0)]
-    [InlineData(3, false, 1)]
-    [InlineData(1, true, 1)]
-    public void A_follower_that_is_down_keeps_its_entries_while_they_are_smaller_than_a_large_snapshot(
-        int snapshots, bool isOrdered, int installs)
-    {
-        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = 1, SnapshotLogBytes = 10_000 });
-        (TestNode leader, TestNode follower) = (cluster.Leader, cluster.Nodes.First(static node => !node.Leads()));
-        int commands = 0;
-        WriteUntil(() => commands > 300);
-        WriteUntilSnapshot();
-        int halfway = commands + 70;
-        WriteUntil(() => commands > halfway);
-        follower.Kill();
-        cluster.RunFor(5000);
-
-        for (int i = 0; i < snapshots; i++)
-            WriteUntilSnapshot();
-        WriteUntil(static () => true);
-        if (isOrdered)
-            leader.Carry(Runtime.Node.GroupOperationKind.Snapshot);
-        cluster.RunFor(1000);
-        follower.Start();
-
-        cluster.AssertReplicasBecomeEqual();
-        Assert.Equal(installs, follower.Group()!.SnapshotsInstalled);
-
-        void WriteUntilSnapshot()
-        {
-            ulong before = leader.Group()!.SnapshotIndex;
-            WriteUntil(() => leader.Group()!.SnapshotIndex > before);
-        }
-
-        // The state has the size of 100 commands.
-        void WriteUntil(Func<bool> done)
-        {
-            do
-            {
-                leader.Command(Tally.Add($"{commands++ % 100,1000}", 1));
-                cluster.RunFor(20);
-            }
-            while (!done() && commands < 5000);
-        }
-    }
-
     private static RaftOptions Raft => TestCluster.Raft with { SnapshotThreshold = 300, TrailingLogs = 1000 };
 
     private static bool Transfer(TestCluster cluster, TestNode to)

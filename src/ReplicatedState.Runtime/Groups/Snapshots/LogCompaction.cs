@@ -28,13 +28,14 @@ internal sealed class LogCompaction(
     /// <summary>The entries behind a snapshot that was sent may be this many times larger than it. Another would take as long.</summary>
     private const ulong RecipientTimesMax = 4;
 
-    private const long LowSpaceIntervalMs = 1000;
+    private const long UrgentIntervalMs = 1000;
 
     /// <summary>The members that were sent a snapshot, until they have passed the newest one.</summary>
     private readonly HashSet<RaftId> _recipients = [];
 
     private long _lastMs;
     private long? _lastTrailing;
+    private bool _isHeldForRestart;
     private bool _isPostponed;
     private bool _isOrderPostponed;
     private ulong? _unreadable;
@@ -51,7 +52,8 @@ internal sealed class LogCompaction(
     /// </summary>
     public void RepeatIfDue(long nowMs)
     {
-        long interval = space.IsLow ? LowSpaceIntervalMs : node.Options.Advanced.CompactionIntervalMs;
+        // All groups count on the same free space when they keep entries for a member that is down.
+        long interval = space.IsLow || _isHeldForRestart ? UrgentIntervalMs : node.Options.Advanced.CompactionIntervalMs;
         if (_isPostponed || _lastTrailing != node.Options.Raft.TrailingLogs || (interval > 0 && nowMs - _lastMs >= interval))
             CompactBehind(log.Snapshot.Index, _isOrderPostponed);
     }
@@ -68,7 +70,7 @@ internal sealed class LogCompaction(
         _isOrderPostponed = _isPostponed && (isOrdered || _isOrderPostponed);
         if (_isPostponed)
             return;
-        ulong newBase = Target(snapshotIndex, isOrdered);
+        (ulong newBase, _isHeldForRestart) = Target(snapshotIndex, isOrdered);
         if (newBase <= log.Base.Index)
             return;
         var position = new LogPosition(newBase, log.TermAt(newBase));
@@ -78,52 +80,51 @@ internal sealed class LogCompaction(
         node.Log.LogCompacted(group.Id, group.Name, newBase, snapshotIndex);
     }
 
+    /// <summary>Returns the log's next base, and whether entries stay for an unreachable member.</summary>
+    private (ulong Base, bool IsHeldForRestart) Target(ulong snapshotIndex, bool isOrdered)
+    {
+        // Trailing entries may be what fills the disk. A node that kept them would never accept writes again.
+        ulong unheld = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, (ulong)node.Options.Raft.TrailingLogs);
+        (ulong target, bool isHeldForRestart) = (unheld, false);
+        foreach (RaftId member in core.Status.Configuration.Members())
+        {
+            // A member without space takes no entries, so a leader that kept them for it would never make room.
+            if (core.ProgressOf(member) is not { } progress || (space.IsLow && reports.LacksSpace(member, core.Clock.MonotonicMs)))
+                continue;
+
+            // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
+            ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
+            if (progress.State == ProgressState.Replicate && has > snapshotIndex)
+                _recipients.Remove(member);
+            bool isReachable = IsReachable(member, progress.State == ProgressState.Probe && has == progress.Match);
+            ulong heldMax = isReachable ? HeldForSlow(member) : isOrdered ? 0 : HeldForRestart();
+            if (has < unheld && has >= log.Base.Index && has + heldMax >= snapshotIndex)
+                (target, isHeldForRestart) = (Math.Min(target, has), isHeldForRestart || !isReachable);
+        }
+
+        return (target, isHeldForRestart);
+    }
+
+    /// <summary>A full lane starts a probe too, and its follower is only slow. A leader that is short of space can't wait to see.</summary>
+    private bool IsReachable(RaftId member, bool hasNewProbe) => reports.IsAround(member, core.Clock.MonotonicMs)
+        && (!hasNewProbe || (!space.IsLow && peers.Find(member) is { IsConnected: true }));
+
+    private ulong HeldForSlow(RaftId member)
+    {
+        RaftOptions raft = node.Options.Raft;
+        ulong longest = Math.Max(1, (ulong)raft.TrailingLogs + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
+        ulong snapshots = space.IsLow ? 0 : _recipients.Contains(member) ? RecipientTimesMax : 1;
+        return Math.Max(longest, backlog.SnapshotInEntries * snapshots);
+    }
+
     /// <summary>A member that is down may only restart. Entries stay for it while they are less work than a large snapshot.</summary>
     private ulong HeldForRestart()
     {
         (RaftOptions raft, long bytes) = (node.Options.Raft, backlog.SnapshotBytes);
 
-        // They stay until the next snapshot, which needs twice its size after the log has grown by as much.
-        if (raft.SnapshotLogBytes == 0 || bytes <= raft.SnapshotLogBytes || space.IsLow || space.FreeBytes / 4 < bytes)
+        // The next snapshot needs twice its size, after the log has grown by as much.
+        if (raft.SnapshotLogBytes == 0 || bytes <= raft.SnapshotLogBytes || space.IsLow || (space.FreeBytes - space.LowBytes) / 4 < bytes)
             return 0;
         return (ulong)Math.Min(backlog.SnapshotInEntries, SnapshotTiming.ReplayUsMax(raft, bytes) / backlog.EarlierEntryUs);
-    }
-
-    private ulong Target(ulong snapshotIndex, bool isOrdered)
-    {
-        RaftOptions raft = node.Options.Raft;
-        ulong trailing = (ulong)raft.TrailingLogs;
-        // Trailing entries may be what fills the disk. A node that kept them would never accept writes again.
-        ulong target = space.IsLow ? snapshotIndex : snapshotIndex - Math.Min(snapshotIndex, trailing);
-        ulong longest = Math.Max(1, trailing + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
-        ulong snapshotInEntries = space.IsLow ? 0 : backlog.SnapshotInEntries;
-        ulong heldForUnreachable = isOrdered ? 0 : HeldForRestart();
-        foreach (RaftId member in core.Status.Configuration.Members())
-        {
-            if (core.ProgressOf(member) is not { } progress)
-                continue;
-
-            // A member without space takes no entries, so a leader that kept them for it would never make room.
-            if (space.IsLow && reports.LacksSpace(member, core.Clock.MonotonicMs))
-                continue;
-
-            // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
-            ulong has = progress.State == ProgressState.Replicate ? progress.Match : progress.Next - 1;
-
-            // A full lane starts a probe too, and its follower is only slow. A leader that is short of space can't wait to find out.
-            bool isUnreachable = !reports.IsAround(member, core.Clock.MonotonicMs)
-                || (progress.State == ProgressState.Probe
-                    && has == progress.Match
-                    && (space.IsLow || peers.Find(member) is not { IsConnected: true }));
-            if (progress.State == ProgressState.Replicate && has > snapshotIndex)
-                _recipients.Remove(member);
-            ulong heldMax = isUnreachable
-                ? heldForUnreachable
-                : Math.Max(longest, snapshotInEntries * (_recipients.Contains(member) ? RecipientTimesMax : 1));
-            if (has >= log.Base.Index && has + heldMax >= snapshotIndex)
-                target = Math.Min(target, has);
-        }
-
-        return target;
     }
 }
