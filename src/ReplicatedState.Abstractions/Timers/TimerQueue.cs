@@ -106,6 +106,9 @@ internal sealed partial class TimerQueue
         return call;
     }
 
+    /// <summary>The timers that are due at a log time, in the order in which they fire.</summary>
+    public IEnumerable<ScheduledCall> DueBy(long nowMs) => _byDue.TakeWhile(call => call.DueMs <= nowMs);
+
     /// <summary>Returns the next timer that is due; null if there is none.</summary>
     /// <param name="nowMs">The log time in Unix milliseconds.</param>
     /// <param name="idMax">The highest timer id to consider. A timer that a timer's own command sets waits for the next log entry.</param>

@@ -13,6 +13,16 @@ public sealed partial class GroupMachine
     /// </summary>
     private const int FiredPerEntryMax = 256;
 
+    /// <summary>Measures the commands of timers. No state depends on it.</summary>
+    internal CallTimes? TimerTimes { get; init; }
+
+    /// <summary>Whether a timer fires before an entry, whose command has never run here or is too slow for the shard.</summary>
+    internal bool HasSlowTimerBefore(in Entry entry) => NextTimerMs <= entry.LogTimeMs && HasSlowTimerBy(entry.LogTimeMs);
+
+    private bool HasSlowTimerBy(long logTimeMs) => TimerTimes is { } times
+        && _effects.Timers.DueBy(logTimeMs).Take(FiredPerEntryMax)
+            .Any(call => CallTimes.IdOf(call.Command) is { } id && times.NeedsWorker(id));
+
     /// <summary>Runs the timers that are due by the entry's log time, before the entry. False if one of them halted the machine.</summary>
     private bool TryFireTimers(in Entry entry)
     {
@@ -32,8 +42,10 @@ public sealed partial class GroupMachine
         try
         {
             uint commandId = ReadCommandId(call.Command);
+            long beganUs = TimerTimes?.Begin() ?? 0;
             if (!TryRun(entry, ordinal, timer, call.Caller, call.Command, out ReplyStatus status, out string? localMessage))
                 return false;
+            TimerTimes?.End(commandId, status, beganUs);
             var reply = new ReplicatedReply(status, _reply.WrittenSpan);
             _hash.AppendTimer(entry, commandId, reply);
             Counts?.Add(commandId, status);

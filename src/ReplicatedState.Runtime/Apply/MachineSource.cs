@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Apply;
 
@@ -9,9 +10,12 @@ namespace ReplicatedState.Runtime.Apply;
 /// <param name="genesis">What the group began with.</param>
 /// <param name="knownLevel">The newest behaviour level that this node knows.</param>
 /// <param name="observer">Receives what the group's machine does.</param>
+/// <param name="clock">Measures the commands of timers.</param>
 internal sealed class MachineSource(
-    GroupId group, StateMachineDefinition definition, GroupGenesis genesis, int knownLevel, IApplyObserver observer)
+    GroupId group, StateMachineDefinition definition, GroupGenesis genesis, int knownLevel, IApplyObserver observer, IClock clock)
 {
+    private readonly CallTimes _timerTimes = new(clock);
+
     /// <summary>The machine's members.</summary>
     public StateMachineManifest Manifest => definition.Manifest;
 
@@ -23,5 +27,5 @@ internal sealed class MachineSource(
 
     /// <summary>A machine before entry 1.</summary>
     public GroupMachine New(HeapGuard? heap = null) =>
-        new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts, Heap = heap };
+        new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts, TimerTimes = _timerTimes, Heap = heap };
 }

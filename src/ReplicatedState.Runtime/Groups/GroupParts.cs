@@ -73,7 +73,7 @@ internal sealed class GroupParts
         Apply = new ApplyLoop(
             node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, costs, slowCalls, boot.Applied);
         if (definition is not null)
-            Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply);
+            Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply, node.Clock);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, group.Id, Core, shard.Commits);

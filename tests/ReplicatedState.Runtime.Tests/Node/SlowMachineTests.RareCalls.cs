@@ -37,6 +37,28 @@ public sealed partial class SlowMachineTests
         Assert.Equal([true, false], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Report)));
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5000, true)]
+    public void A_timer_fires_on_a_worker_the_first_time_and_then_only_if_it_was_slow(int timerUs, bool staysOnWorker)
+    {
+        TestCluster cluster = QuickCluster();
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "speak" ? timerUs : 0));
+        bool FiresOnWorker()
+        {
+            // The quick timer is due at the same time, and fires first.
+            cluster.Leader.Command(Tally.Schedule(10_000, Tally.Add("a", 1)));
+            cluster.Leader.Command(Tally.Schedule(10_000, Tally.Speak()));
+            CalmDown(cluster);
+            long before = cluster.Leader.Group()!.ApplyHandOvers;
+            Assert.Equal(2, cluster.Leader.Group()!.Timers);
+            cluster.RunUntil(() => cluster.Leader.Group()!.Timers == 0);
+            return cluster.Leader.Group()!.ApplyHandOvers > before;
+        }
+
+        Assert.Equal([true, staysOnWorker, staysOnWorker], Enumerable.Range(0, 3).Select(_ => FiresOnWorker()));
+    }
+
     [Fact]
     public void A_query_that_was_only_rejected_or_is_unknown_does_not_count_as_quick()
     {

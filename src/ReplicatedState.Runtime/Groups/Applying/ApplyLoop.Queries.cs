@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -39,7 +40,8 @@ internal sealed partial class ApplyLoop
         while (answered < batch.Queries.Count && now < until)
         {
             NodeRequest query = batch.Queries[answered];
-            uint? id = _group.Id == GroupId.System ? null : QueryTimes.IdOf(query);
+            bool runsApplicationCode = _group.Id != GroupId.System && query is { Kind: RequestKind.Query } and not QueryBarrier;
+            uint? id = runsApplicationCode ? CallTimes.IdOf(query.Payload.Memory) : null;
             if (id is not null && _queries.Times.NeedsWorker(id.Value))
                 break;
             if (batch.IsByLease)

@@ -197,7 +197,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     {
         try
         {
-            return owned.TryBarQueries(GateWaitMsMax) ? TryApplySlice() : CountVainWait();
+            return owned.TryBarQueries(GateWaitMsMax) ? TryApplySlice(owned.Machine) : CountVainWait();
         }
         finally
         {
@@ -218,7 +218,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _queryPace.Count(queries, longestUs, nowUs);
     }
 
-    private bool TryApplySlice()
+    private bool TryApplySlice(GroupMachine machine)
     {
         AppliedRun run = default;
         long longest = 0;
@@ -233,14 +233,14 @@ internal sealed partial class ApplyLoop : IApplyObserver
             long stretchBegan = now;
             foreach (ref readonly Entry entry in _window.AsSpan(0, count))
             {
-                if ((needsWorker = NeedsWorker(entry)) || !_machine.Apply(entry))
+                bool firesTimers = machine.NextTimerMs <= entry.LogTimeMs;
+                if ((needsWorker = NeedsWorker(entry, machine)) || !_machine.Apply(entry))
                     break;
                 run.Add(entry);
                 AwaitsStateHash = run.OrdersStateHash;
                 (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
-                AppliedCommand? command = _machine.Owned.Machine.AppliedCommand;
-                Costs.OnApplied(entry.Index, command, now - entryBegan);
-                _slowCalls.OnApplied(entry.Index, command, now - entryBegan);
+                Costs.OnApplied(entry.Index, machine.AppliedCommand, now - entryBegan);
+                _slowCalls.OnApplied(entry.Index, machine.AppliedCommand, firesTimers, now - entryBegan);
                 if (AwaitsStateHash || now - stretchBegan > ApplyPace.StretchUsMax)
                     break;
             }
@@ -256,9 +256,9 @@ internal sealed partial class ApplyLoop : IApplyObserver
         return (longest <= ApplyPace.StretchUsMax && !needsWorker) || !HasMore;
     }
 
-    /// <summary>A quick machine may have a rare slow command. And a migration copies the whole state twice.</summary>
-    private bool NeedsWorker(in Entry entry) =>
-        _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.NeedsWorker(entry));
+    /// <summary>A quick machine may have a rare slow command or timer. And a migration copies the whole state twice.</summary>
+    private bool NeedsWorker(in Entry entry, GroupMachine machine) =>
+        _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.NeedsWorker(entry) || machine.HasSlowTimerBefore(entry));
 
     private void OnApplied(in AppliedRun run, long elapsedUs)
     {

@@ -143,7 +143,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
 
         public int Unapplied { get; set; }
 
-        public bool IsQuick => Cost is { IsKnown: true, AverageUs: <= ApplyBatch.SliceUsMax };
+        public bool IsQuick => Cost is { IsKnown: true, AverageUs: <= CallTimes.QuickUsMax };
 
         public void Count(long elapsedUs)
         {

@@ -11,17 +11,17 @@ internal sealed class SlowCallWarning(NodeContext node, string group, StateMachi
     private readonly long _fromUs = node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2;
 
     /// <summary>The shard has applied an entry.</summary>
-    public void OnApplied(ulong index, AppliedCommand? command, long elapsedUs)
+    public void OnApplied(ulong index, AppliedCommand? command, bool hasFiredTimers, long elapsedUs)
     {
         if (elapsedUs < _fromUs || manifest is null)
             return;
         string call = command switch
         {
-            null => "the timers",
-            { Id: BatchFormat.Id } => "a batch of commands",
-            { Id: var id } => $"the command {NameOf(id, manifest.Commands)}",
+            null => "the entry",
+            { Id: BatchFormat.Id } => "the batch at entry",
+            { Id: var id } => $"the command {NameOf(id, manifest.Commands)} at entry",
         };
-        node.Log.HeldShard(group, $"{call} at entry {index}", elapsedUs / 1000);
+        node.Log.HeldShard(group, $"{call} {index}{(hasFiredTimers ? ", with the timers before it," : "")}", elapsedUs / 1000);
     }
 
     /// <summary>The shard has answered a query.</summary>

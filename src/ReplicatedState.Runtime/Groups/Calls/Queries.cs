@@ -1,6 +1,7 @@
 using System.Buffers;
 using ReplicatedState.Consensus;
 using ReplicatedState.Pages;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
@@ -25,7 +26,7 @@ internal sealed partial class Queries(
     private long _refreshedAtMs = long.MinValue;
 
     /// <summary>Which queries may run on the shard.</summary>
-    public QueryTimes Times { get; } = new();
+    public CallTimes Times { get; } = new(node.Clock);
 
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
@@ -108,10 +109,10 @@ internal sealed partial class Queries(
 
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
-        long beganUs = node.Clock.MonotonicUs;
+        long beganUs = Times.Begin();
         ReplyStatus status = machine.Query(query.Payload.Memory, body, out code, out message, out applied);
-        if (QueryTimes.IdOf(query) is { } id)
-            Times.Count(id, status, node.Clock.MonotonicUs - beganUs);
+        if (CallTimes.IdOf(query.Payload.Memory) is { } id)
+            Times.End(id, status, beganUs);
         return status;
     }
 
