@@ -20,6 +20,23 @@ public sealed class StoppedFollowerTests
     }
 
     [Fact]
+    public void They_stay_while_another_node_leads_for_a_while()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: StoppedFollower.Raft);
+        var stopped = new StoppedFollower(cluster);
+        stopped.WritePastSnapshot();
+        TestNode other = cluster.Nodes.Single(node => node.Running is not null && node != stopped.Leader);
+        foreach (TestNode next in new[] { other, stopped.Leader })
+        {
+            cluster.Leader.Carry(GroupOperationKind.TransferLeadership, next.Name);
+            cluster.RunFor(3000);
+            Assert.True(next.Leads());
+        }
+
+        Assert.False(stopped.NeedsSnapshot());
+    }
+
+    [Fact]
     public void An_ordered_snapshot_drops_them()
     {
         var stopped = new StoppedFollower(TestCluster.Formed(3, raft: StoppedFollower.Raft));

@@ -53,7 +53,8 @@ internal sealed class LogCompaction(
     public void RepeatIfDue(long nowMs)
     {
         // All groups count on the same free space when they keep entries for a member that is down.
-        long interval = space.IsLow || _isHeldForRestart ? UrgentIntervalMs : node.Options.Advanced.CompactionIntervalMs;
+        bool isUrgent = space.IsLow || (_isHeldForRestart && HeldForRestart() == 0);
+        long interval = isUrgent ? UrgentIntervalMs : node.Options.Advanced.CompactionIntervalMs;
         if (_isPostponed || _lastTrailing != node.Options.Raft.TrailingLogs || (interval > 0 && nowMs - _lastMs >= interval))
             CompactBehind(log.Snapshot.Index, _isOrderPostponed);
     }
