@@ -1,17 +1,21 @@
 using System.Collections.Concurrent;
-using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Apply;
 
-/// <summary>Which of a machine's queries, or of its timers' commands, were quick when they last ran on this node. Any thread.</summary>
-/// <remarks>A quick machine may have a rare report or a nightly cleanup. On the shard, that would hold up heartbeats each time.</remarks>
-internal sealed class CallTimes(IClock clock)
+/// <summary>Which of a machine's commands, or of its queries, are quick enough for the shard on this node. Any thread.</summary>
+/// <remarks>
+/// A quick machine may have a rare report or a nightly cleanup, which would hold up the shard's heartbeats. A slow run is made up for by
+/// one quick run for each of its milliseconds. So a frequent call soon recovers from a pause of the process, and a rare one stays away.
+/// </remarks>
+internal sealed class CallTimes
 {
     /// <summary>A call that takes longer is too slow for the shard.</summary>
     public const long QuickUsMax = 1_000;
 
-    /// <summary>Has only calls that have succeeded, so callers can't fill it with unknown ids.</summary>
-    private readonly ConcurrentDictionary<uint, bool> _wasQuick = new(concurrencyLevel: 1, capacity: 1);
+    private const int QuickRunsOwedMax = 10_000;
+
+    /// <summary>Has only calls that the machine has run, so callers can't fill it with unknown ids.</summary>
+    private readonly ConcurrentDictionary<uint, int> _quickRunsOwed = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>Returns a call's id; null for bytes that the machine will refuse.</summary>
     public static uint? IdOf(ReadOnlyMemory<byte> call)
@@ -26,18 +30,25 @@ internal sealed class CallTimes(IClock clock)
         }
     }
 
-    /// <summary>Whether a call has never run here, or was too slow for the shard.</summary>
-    public bool NeedsWorker(uint id) => !_wasQuick.TryGetValue(id, out bool wasQuick) || !wasQuick;
+    /// <summary>Whether a call has never succeeded here, or was too slow for the shard lately.</summary>
+    public bool NeedsWorker(uint id) => !_quickRunsOwed.TryGetValue(id, out int owed) || owed > 0;
 
-    /// <summary>A call begins. Returns the argument for <see cref="End"/>.</summary>
-    public long Begin() => clock.MonotonicUs;
-
-    /// <summary>A call has run.</summary>
-    public void End(uint id, ReplyStatus status, long beganUs)
+    /// <inheritdoc cref="Count(uint, ReplyStatus, long)"/>
+    public void Count(ReadOnlyMemory<byte> call, ReplyStatus status, long elapsedUs)
     {
-        // A quick rejection says nothing about the time that a result takes.
-        bool isQuick = clock.MonotonicUs - beganUs <= QuickUsMax;
-        if (NeedsWorker(id) ? isQuick && status == ReplyStatus.Ok : !isQuick)
-            _wasQuick[id] = isQuick;
+        if (IdOf(call) is { } id)
+            Count(id, status, elapsedUs);
+    }
+
+    /// <summary>A call has run. A lost update only changes how long it stays on the worker.</summary>
+    public void Count(uint id, ReplyStatus status, long elapsedUs)
+    {
+        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
+            return;
+        int owed = _quickRunsOwed.TryGetValue(id, out int known) ? known : 1;
+        if (elapsedUs > QuickUsMax)
+            _quickRunsOwed[id] = Math.Max(owed, (int)Math.Min(QuickRunsOwedMax, elapsedUs / QuickUsMax));
+        else if (owed > 0 && status == ReplyStatus.Ok) // a quick rejection says nothing about the time that a result takes
+            _quickRunsOwed[id] = owed - 1;
     }
 }

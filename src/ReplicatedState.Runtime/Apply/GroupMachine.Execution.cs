@@ -57,9 +57,8 @@ public sealed partial class GroupMachine
         in Entry entry, scoped in CommandEnvelope call, uint commandId, out ReplicatedReply reply, out string? localMessage)
     {
         localMessage = null;
-        bool runs = _history.Decide(call, out reply) != CallDecision.Answer;
-        AppliedCommand = new AppliedCommand(commandId, runs);
-        if (!runs)
+        AppliedCommand = new AppliedCommand(commandId, Status: null);
+        if (_history.Decide(call, out reply) == CallDecision.Answer)
             return true;
         string caller = _callers.NameOf(call.Caller);
         if (commandId == BatchFormat.Id)
@@ -76,6 +75,7 @@ public sealed partial class GroupMachine
             reply = new ReplicatedReply(status, _reply.WrittenSpan);
         }
 
+        AppliedCommand = new AppliedCommand(commandId, reply.Status);
         _history.Remember(call, reply, InEffect.Level >= BehaviorLevels.PlacesKept ? new LogPosition(entry.Index, entry.Term) : default);
         return true;
     }

@@ -13,15 +13,12 @@ public sealed partial class GroupMachine
     /// </summary>
     private const int FiredPerEntryMax = 256;
 
-    /// <summary>Measures the commands of timers. No state depends on it.</summary>
-    internal CallTimes? TimerTimes { get; init; }
+    /// <summary>Null if the machine doesn't belong to a node.</summary>
+    internal TimerTimes? TimerTimes { get; init; }
 
-    /// <summary>Whether a timer fires before an entry, whose command has never run here or is too slow for the shard.</summary>
-    internal bool HasSlowTimerBefore(in Entry entry) => NextTimerMs <= entry.LogTimeMs && HasSlowTimerBy(entry.LogTimeMs);
-
-    private bool HasSlowTimerBy(long logTimeMs) => TimerTimes is { } times
-        && _effects.Timers.DueBy(logTimeMs).Take(FiredPerEntryMax)
-            .Any(call => CallTimes.IdOf(call.Command) is { } id && times.NeedsWorker(id));
+    /// <summary>Whether the timers that fire before an entry may take too long for the shard.</summary>
+    internal bool HasSlowTimersBefore(in Entry entry) =>
+        NextTimerMs <= entry.LogTimeMs && TimerTimes?.NeedWorker(_effects.Timers.DueBy(entry.LogTimeMs)) == true;
 
     /// <summary>Runs the timers that are due by the entry's log time, before the entry. False if one of them halted the machine.</summary>
     private bool TryFireTimers(in Entry entry)

@@ -14,7 +14,7 @@ namespace ReplicatedState.Runtime.Apply;
 internal sealed class MachineSource(
     GroupId group, StateMachineDefinition definition, GroupGenesis genesis, int knownLevel, IApplyObserver observer, IClock clock)
 {
-    private readonly CallTimes _timerTimes = new(clock);
+    private readonly TimerTimes _timerTimes = new(clock);
 
     /// <summary>The machine's members.</summary>
     public StateMachineManifest Manifest => definition.Manifest;

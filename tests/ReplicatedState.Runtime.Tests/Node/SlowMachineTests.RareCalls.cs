@@ -21,7 +21,7 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
-    public void A_rare_slow_query_runs_on_a_worker_until_it_is_quick_and_other_queries_return_to_the_shard()
+    public void A_rare_slow_query_runs_on_a_worker_until_it_was_quick_once_for_each_millisecond_and_others_stay_on_the_shard()
     {
         TestCluster cluster = QuickCluster();
         TestCall Report() => cluster.Leader.Query(Tally.Speak());
@@ -34,7 +34,7 @@ public sealed partial class SlowMachineTests
         }
 
         HookedTally.Hook = null;
-        Assert.Equal([true, false], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Report)));
+        Assert.Equal([true, true, true, true, true, false], Enumerable.Range(0, 6).Select(_ => RunsOnWorker(cluster, Report)));
     }
 
     [Theory]
@@ -59,12 +59,44 @@ public sealed partial class SlowMachineTests
         Assert.Equal([true, staysOnWorker, staysOnWorker], Enumerable.Range(0, 3).Select(_ => FiresOnWorker()));
     }
 
-    [Fact]
-    public void A_query_that_was_only_rejected_or_is_unknown_does_not_count_as_quick()
+    [Theory]
+    [InlineData(16, false)]
+    [InlineData(17, true)]
+    public void Many_quick_timers_that_are_due_at_once_fire_on_a_worker(int timers, bool isOnWorker)
     {
         TestCluster cluster = QuickCluster();
-        foreach (byte[] query in new[] { Tally.Reject("NO", "No."), Tally.Unknown() })
-            Assert.Equal([true, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, () => cluster.Leader.Query(query))));
+        cluster.Leader.Command(Tally.Schedule(100, Tally.Add("a", 1)));
+        cluster.Leader.Command(Tally.Schedule(10_000, Tally.Add("a", 1), times: timers));
+        CalmDown(cluster);
+        long before = cluster.Leader.Group()!.ApplyHandOvers;
+
+        cluster.RunUntil(() => cluster.Leader.Group()!.Timers == 0);
+
+        Assert.Equal(isOnWorker, cluster.Leader.Group()!.ApplyHandOvers > before);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_call_that_was_only_rejected_does_not_count_as_quick(bool isQuery)
+    {
+        TestCluster cluster = QuickCluster();
+        TestCall Call() => isQuery ? cluster.Leader.Query(Tally.Reject("NO", "No.")) : cluster.Leader.Command(Tally.Reject("NO", "No."));
+
+        Assert.Equal([true, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Call)));
+    }
+
+    [Fact]
+    public void A_query_that_was_slow_on_the_thread_of_a_caller_in_the_process_does_not_run_on_the_shard()
+    {
+        TestCluster cluster = QuickCluster();
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 5000);
+        Assert.True(cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Queries
+            .TryAnswerOwn(Tally.TotalOf("a"), ReadConsistency.Local, out _, out ReplyBuffer body));
+        body.Dispose();
+        HookedTally.Hook = null;
+
+        Assert.True(RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.TotalOf("a"))));
     }
 
     [Theory]

@@ -23,12 +23,12 @@ public sealed partial class SlowMachineTests : IDisposable
         Run(node, cluster, 100);
         Assert.Equal(atRest, node.Group()!.ApplyHandOvers);
 
-        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 1_500 : 0));
-        Run(node, cluster, 2); // uses up the credit of the quick commands
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "apply" ? 750 : 0));
+        Run(node, cluster, 4); // uses up the credit of the quick commands
         Assert.Equal(atRest, node.Group()!.ApplyHandOvers);
-        Run(node, cluster, 10);
+        Run(node, cluster, 20);
         long slow = node.Group()!.ApplyHandOvers;
-        Assert.InRange(slow - atRest, 7, 10);
+        Assert.InRange(slow - atRest, 14, 20);
 
         HookedTally.Hook = null;
         Run(node, cluster, ApplyCallsOfProbation);

@@ -258,7 +258,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
 
     /// <summary>A quick machine may have a rare slow command or timer. And a migration copies the whole state twice.</summary>
     private bool NeedsWorker(in Entry entry, GroupMachine machine) =>
-        _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.NeedsWorker(entry) || machine.HasSlowTimerBefore(entry));
+        _group.Id != GroupId.System && (entry.Kind == EntryKind.Version || Costs.NeedsWorker(entry) || machine.HasSlowTimersBefore(entry));
 
     private void OnApplied(in AppliedRun run, long elapsedUs)
     {

@@ -14,6 +14,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
 
     private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
+    private readonly CallTimes _times = new();
 
     /// <summary>The first entry that counts as backlog. Those before it come from an earlier leadership.</summary>
     private ulong _firstIndex = None;
@@ -59,15 +60,13 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         return us;
     }
 
-    /// <summary>Whether an entry has a command that has never run here, or is too slow for the shard.</summary>
+    /// <summary>Whether an entry has a command that isn't known to be quick enough for the shard.</summary>
     public bool NeedsWorker(in Entry entry)
     {
-        if (entry.Kind != EntryKind.Command)
-            return false;
         try
         {
-            uint id = GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command);
-            return !_byId.TryGetValue(id, out Command? command) || !command.IsQuick;
+            return entry.Kind == EntryKind.Command
+                && _times.NeedsWorker(GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command));
         }
         catch (InvalidCommandException)
         {
@@ -91,13 +90,15 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     /// <summary>An entry was applied. <see cref="Publish"/> follows after the last one of a slice.</summary>
     public void OnApplied(ulong index, AppliedCommand? applied, long elapsedUs)
     {
-        if (applied is not (var id, var hasRun))
+        if (applied is not (var id, var status))
             return;
         Command command = Find(id);
         if (index >= _firstIndex)
             command.Unapplied = Math.Max(0, command.Unapplied - 1);
-        if (hasRun)
-            command.Count(elapsedUs);
+        if (status is null)
+            return;
+        command.Count(elapsedUs);
+        _times.Count(id, status.Value, elapsedUs);
     }
 
     /// <summary>Sums the backlog up, for this group and for its shard.</summary>
@@ -142,8 +143,6 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         public CallCost Cost { get; } = new();
 
         public int Unapplied { get; set; }
-
-        public bool IsQuick => Cost is { IsKnown: true, AverageUs: <= CallTimes.QuickUsMax };
 
         public void Count(long elapsedUs)
         {

@@ -5,7 +5,7 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>Names a call that held the shard for so long that it may have caused an election.</summary>
-/// <remarks>Its machine then stays on the worker for minutes (<see cref="ApplyPace"/>), so the warning needs no limit.</remarks>
+/// <remarks>Its next runs go to the worker (<see cref="CallTimes"/>), so the warning needs no limit.</remarks>
 internal sealed class SlowCallWarning(NodeContext node, string group, StateMachineManifest? manifest)
 {
     private readonly long _fromUs = node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2;

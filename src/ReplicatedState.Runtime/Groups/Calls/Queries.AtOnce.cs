@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Transport;
@@ -90,9 +91,20 @@ internal sealed partial class Queries
                 return false;
             status = Run(query, body, out code, out message, out applied, out rest);
         }
+        else
+        {
+            CountIfSlow(query.Payload.Memory, status, node.Clock.MonotonicUs - query.ArrivedUs);
+        }
 
         reply = new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied };
         return true;
+    }
+
+    /// <summary>The same query may reach the shard next. Quick ones aren't counted, because finding their ids takes time.</summary>
+    private void CountIfSlow(ReadOnlyMemory<byte> query, ReplyStatus status, long tookUs)
+    {
+        if (tookUs > CallTimes.QuickUsMax)
+            Times.Count(query, status, tookUs);
     }
 
     private string? FlawOf(SessionToken token)

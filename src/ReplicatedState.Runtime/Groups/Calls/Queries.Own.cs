@@ -64,6 +64,7 @@ internal sealed partial class Queries
             return false;
         long endedUs = node.Clock.MonotonicUs;
         _pace.Count(beganUs, endedUs - beganUs);
+        CountIfSlow(query, status.Value, endedUs - beganUs);
         if (leaseTerm is { } term && !EndRunByLease(term, beganUs, endedUs - beganUs))
         {
             body.Dispose();

@@ -26,7 +26,7 @@ internal sealed partial class Queries(
     private long _refreshedAtMs = long.MinValue;
 
     /// <summary>Which queries may run on the shard.</summary>
-    public CallTimes Times { get; } = new(node.Clock);
+    public CallTimes Times { get; } = new();
 
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
@@ -109,10 +109,9 @@ internal sealed partial class Queries(
 
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
-        long beganUs = Times.Begin();
+        long beganUs = node.Clock.MonotonicUs;
         ReplyStatus status = machine.Query(query.Payload.Memory, body, out code, out message, out applied);
-        if (CallTimes.IdOf(query.Payload.Memory) is { } id)
-            Times.End(id, status, beganUs);
+        Times.Count(query.Payload.Memory, status, node.Clock.MonotonicUs - beganUs);
         return status;
     }
 
