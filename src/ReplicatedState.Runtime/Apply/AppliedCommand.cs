@@ -3,4 +3,5 @@ namespace ReplicatedState.Runtime.Apply;
 /// <summary>The command of an applied entry.</summary>
 /// <param name="Id">Its id.</param>
 /// <param name="Status">Its outcome; null if it didn't run, because it was a repetition, or was refused for its session or key.</param>
-internal readonly record struct AppliedCommand(uint Id, ReplyStatus? Status);
+/// <param name="TimersUs">The time of the timers that fired before it.</param>
+internal readonly record struct AppliedCommand(uint Id, ReplyStatus? Status, long TimersUs);

@@ -7,7 +7,8 @@ namespace ReplicatedState.Runtime.Apply;
 /// A quick machine may have a rare report or a nightly cleanup, which would hold up the shard's heartbeats. A slow run is made up for by
 /// one quick run for each of its milliseconds. So a frequent call soon recovers from a pause of the process, and a rare one stays away.
 /// </remarks>
-internal sealed class CallTimes
+/// <param name="onSlow">Gets the id of each slow run, and its microseconds.</param>
+internal sealed class CallTimes(Action<uint, long> onSlow)
 {
     /// <summary>A call that takes longer is too slow for the shard.</summary>
     public const long QuickUsMax = 1_000;
@@ -47,8 +48,13 @@ internal sealed class CallTimes
             return;
         int owed = _quickRunsOwed.TryGetValue(id, out int known) ? known : 1;
         if (elapsedUs > QuickUsMax)
+        {
             _quickRunsOwed[id] = Math.Max(owed, (int)Math.Min(QuickRunsOwedMax, elapsedUs / QuickUsMax));
+            onSlow(id, elapsedUs);
+        }
         else if (owed > 0 && status == ReplyStatus.Ok) // a quick rejection says nothing about the time that a result takes
+        {
             _quickRunsOwed[id] = owed - 1;
+        }
     }
 }

@@ -57,7 +57,7 @@ public sealed partial class GroupMachine
         in Entry entry, scoped in CommandEnvelope call, uint commandId, out ReplicatedReply reply, out string? localMessage)
     {
         localMessage = null;
-        AppliedCommand = new AppliedCommand(commandId, Status: null);
+        AppliedCommand = new AppliedCommand(commandId, Status: null, _timersUs);
         if (_history.Decide(call, out reply) == CallDecision.Answer)
             return true;
         string caller = _callers.NameOf(call.Caller);
@@ -75,7 +75,7 @@ public sealed partial class GroupMachine
             reply = new ReplicatedReply(status, _reply.WrittenSpan);
         }
 
-        AppliedCommand = new AppliedCommand(commandId, reply.Status);
+        AppliedCommand = new AppliedCommand(commandId, reply.Status, _timersUs);
         _history.Remember(call, reply, InEffect.Level >= BehaviorLevels.PlacesKept ? new LogPosition(entry.Index, entry.Term) : default);
         return true;
     }

@@ -13,6 +13,8 @@ public sealed partial class GroupMachine
     /// </summary>
     private const int FiredPerEntryMax = 256;
 
+    private long _timersUs;
+
     /// <summary>Null if the machine doesn't belong to a node.</summary>
     internal TimerTimes? TimerTimes { get; init; }
 
@@ -23,6 +25,7 @@ public sealed partial class GroupMachine
     /// <summary>Runs the timers that are due by the entry's log time, before the entry. False if one of them halted the machine.</summary>
     private bool TryFireTimers(in Entry entry)
     {
+        _timersUs = 0;
         ulong lastId = _effects.Timers.LastId;
         for (int ordinal = 1; ordinal <= FiredPerEntryMax && _effects.Timers.TakeDue(entry.LogTimeMs, lastId) is { } call; ordinal++)
         {
@@ -42,7 +45,7 @@ public sealed partial class GroupMachine
             long beganUs = TimerTimes?.Begin() ?? 0;
             if (!TryRun(entry, ordinal, timer, call.Caller, call.Command, out ReplyStatus status, out string? localMessage))
                 return false;
-            TimerTimes?.End(commandId, status, beganUs);
+            _timersUs += TimerTimes?.End(commandId, status, beganUs) ?? 0;
             var reply = new ReplicatedReply(status, _reply.WrittenSpan);
             _hash.AppendTimer(entry, commandId, reply);
             Counts?.Add(commandId, status);

@@ -1,6 +1,5 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Memory;
-using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Apply;
 
@@ -10,12 +9,10 @@ namespace ReplicatedState.Runtime.Apply;
 /// <param name="genesis">What the group began with.</param>
 /// <param name="knownLevel">The newest behaviour level that this node knows.</param>
 /// <param name="observer">Receives what the group's machine does.</param>
-/// <param name="clock">Measures the commands of timers.</param>
+/// <param name="timerTimes">Measures the commands of timers.</param>
 internal sealed class MachineSource(
-    GroupId group, StateMachineDefinition definition, GroupGenesis genesis, int knownLevel, IApplyObserver observer, IClock clock)
+    GroupId group, StateMachineDefinition definition, GroupGenesis genesis, int knownLevel, IApplyObserver observer, TimerTimes timerTimes)
 {
-    private readonly TimerTimes _timerTimes = new(clock);
-
     /// <summary>The machine's members.</summary>
     public StateMachineManifest Manifest => definition.Manifest;
 
@@ -27,5 +24,5 @@ internal sealed class MachineSource(
 
     /// <summary>A machine before entry 1.</summary>
     public GroupMachine New(HeapGuard? heap = null) =>
-        new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts, TimerTimes = _timerTimes, Heap = heap };
+        new(group, definition, genesis, observer) { KnownLevel = knownLevel, Counts = Counts, TimerTimes = timerTimes, Heap = heap };
 }

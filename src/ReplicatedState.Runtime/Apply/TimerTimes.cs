@@ -4,12 +4,10 @@ using ReplicatedState.Timers;
 namespace ReplicatedState.Runtime.Apply;
 
 /// <summary>Measures the commands of timers one by one, because several fire within one entry. No state depends on it.</summary>
-internal sealed class TimerTimes(IClock clock)
+internal sealed class TimerTimes(CallTimes times, IClock clock)
 {
     /// <summary>The shard can't stop between the timers of one entry.</summary>
     private const int OnShardMax = 16;
-
-    private readonly CallTimes _times = new();
 
     /// <summary>Whether these timers may take too long for the shard.</summary>
     public bool NeedWorker(IEnumerable<ScheduledCall> due)
@@ -17,7 +15,7 @@ internal sealed class TimerTimes(IClock clock)
         int count = 0;
         foreach (ScheduledCall call in due)
         {
-            if (++count > OnShardMax || (CallTimes.IdOf(call.Command) is { } id && _times.NeedsWorker(id)))
+            if (++count > OnShardMax || (CallTimes.IdOf(call.Command) is { } id && times.NeedsWorker(id)))
                 return true;
         }
 
@@ -27,6 +25,11 @@ internal sealed class TimerTimes(IClock clock)
     /// <summary>A timer fires. Returns the argument for <see cref="End"/>.</summary>
     public long Begin() => clock.MonotonicUs;
 
-    /// <summary>A timer's command has run.</summary>
-    public void End(uint id, ReplyStatus status, long beganUs) => _times.Count(id, status, clock.MonotonicUs - beganUs);
+    /// <summary>A timer's command has run. Returns its microseconds.</summary>
+    public long End(uint id, ReplyStatus status, long beganUs)
+    {
+        long elapsedUs = clock.MonotonicUs - beganUs;
+        times.Count(id, status, elapsedUs);
+        return elapsedUs;
+    }
 }

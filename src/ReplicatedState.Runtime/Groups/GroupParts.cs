@@ -64,16 +64,18 @@ internal sealed class GroupParts
         Calls = new PendingCalls(waiters, Reads, pendingWatches);
         Watches = new Watches(node, group, Machine, pendingWatches, Reads, Completions);
         Lease = new PublishedLease(Core, shard.Clock);
-        Queries = new Queries(node, group, Core, Machine, shard.Clock, Lease, Reads, Watches, services.Cursors, Completions);
+        var slowCalls = new SlowCallLog(node, group.Name, group.Id == GroupId.System ? null : definition?.Manifest);
+        Queries = new Queries(
+            node, group, Core, Machine, shard.Clock, Lease, Reads, Watches, services.Cursors, Completions, slowCalls.Queries());
 
         var backlog = new SnapshotBacklog(node.Clock.MonotonicMs);
         Loans = new MachineLoans(shard.Workers, group, Core, Machine, mail);
-        var costs = new CommandCosts(Machine, shard.Workers.HandOverCost, shard.Backlog);
-        var slowCalls = new SlowCallWarning(node, group.Name, group.Id == GroupId.System ? null : definition?.Manifest);
+        var costs = new CommandCosts(Machine, shard.Workers.HandOverCost, shard.Backlog, slowCalls.Commands());
         Apply = new ApplyLoop(
             node, group, view, Core, log, Machine, Loans, waiters, Reads, Queries, Completions, backlog, costs, slowCalls, boot.Applied);
+        var timerTimes = new TimerTimes(slowCalls.Timers(), node.Clock);
         if (definition is not null)
-            Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply, node.Clock);
+            Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply, timerTimes);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, group.Id, Core, shard.Commits);

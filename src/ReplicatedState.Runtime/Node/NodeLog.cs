@@ -225,4 +225,10 @@ internal sealed partial class NodeLog(ILogger logger)
         "Group {GroupName}: {Call} took {ElapsedMs} ms on the thread that sends heartbeats, which can cause an election. "
             + "Unless the process was paused, give the slow case a command or query of its own, or split its work")]
     public partial void HeldShard(string groupName, string call, long elapsedMs);
+
+    [LoggerMessage(
+        56,
+        LogLevel.Information,
+        "Group {GroupName}: {Call} took {ElapsedMs} ms, which delays the group's other calls. This is logged at most once a minute")]
+    public partial void SlowCall(string groupName, string call, long elapsedMs);
 }

@@ -100,8 +100,8 @@ public sealed partial class SlowMachineTests
     }
 
     [Theory]
-    [InlineData("apply", "the command 'Add' at entry")]
-    [InlineData("query", "the query with the id 1 took 900 ms")]
+    [InlineData("apply", "the command 'Add' took 900 ms on")]
+    [InlineData("query", "the query with the id 1 took 900 ms on")]
     public void A_warning_names_the_call_that_suddenly_held_the_shard_and_the_next_runs_on_a_worker(string slow, string named)
     {
         TestCluster cluster = QuickCluster();
@@ -112,6 +112,46 @@ public sealed partial class SlowMachineTests
         Assert.Equal([false, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, Call)));
 
         Assert.Equal((1, 1), (node.Log.Count(named), node.Log.Count(HeldShard)));
+    }
+
+    [Fact]
+    public void A_timer_that_is_suddenly_slow_is_blamed_instead_of_the_command_before_which_it_fires()
+    {
+        TestCluster cluster = QuickCluster();
+        TestNode node = cluster.Leader;
+        node.Command(Tally.Schedule(100, Tally.Speak()));
+        node.Command(Tally.Schedule(10_000, Tally.Speak()));
+        CalmDown(cluster);
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "speak" ? 900_000 : 0));
+
+        cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 10_000_000);
+        Run(node, cluster, commands: 1);
+
+        Assert.Equal((1, 0), (node.Log.Count(HeldShard), node.Log.Count("the command")));
+        Assert.Equal(2, node.Log.Count("the timer with the id"));
+    }
+
+    [Fact]
+    public void Slow_calls_on_a_worker_are_named_once_a_minute()
+    {
+        TestCluster cluster = QuickCluster();
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "report" ? 900_000 : 0));
+        foreach ((int pauseMs, int logged) in new[] { (0, 1), (30_000, 1), (30_000, 2) })
+        {
+            cluster.RunFor(pauseMs);
+            Assert.True(RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.Speak())));
+            Assert.Equal((logged, 0), (cluster.Leader.Log.Count("took 900 ms, which delays"), cluster.Leader.Log.Count(HeldShard)));
+        }
+    }
+
+    [Fact]
+    public void A_batch_always_runs_on_a_worker()
+    {
+        TestCluster cluster = QuickCluster();
+        byte[] batch = EncodedBatch.Of(Tally.Add("a", 1), Tally.Add("b", 1));
+
+        Assert.Equal([true, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, () => cluster.Leader.Command(batch))));
+        Assert.Equal(2, TotalOfB(cluster));
     }
 
     private static ReadConsistency Of(ConsistencyLevel level) =>

@@ -40,9 +40,7 @@ internal sealed partial class ApplyLoop
         while (answered < batch.Queries.Count && now < until)
         {
             NodeRequest query = batch.Queries[answered];
-            bool runsApplicationCode = _group.Id != GroupId.System && query is { Kind: RequestKind.Query } and not QueryBarrier;
-            uint? id = runsApplicationCode ? CallTimes.IdOf(query.Payload.Memory) : null;
-            if (id is not null && _queries.Times.NeedsWorker(id.Value))
+            if (NeedsWorker(query))
                 break;
             if (batch.IsByLease)
                 isVoid = !_queries.TryAnswerByLease(query, batch.Confirmed!.Value);
@@ -52,8 +50,7 @@ internal sealed partial class ApplyLoop
             // A query that has outlasted its lease counts most of all.
             (long began, now) = (now, _node.Clock.MonotonicUs);
             CountQueries(1, now - began, now);
-            if (id is not null)
-                _slowCalls.OnAnswered(id.Value, now - began);
+            _slowCalls.OnShard(now - began);
             if (isVoid)
                 break;
             answered++;
@@ -61,4 +58,9 @@ internal sealed partial class ApplyLoop
 
         return answered;
     }
+
+    private bool NeedsWorker(NodeRequest query) => _group.Id != GroupId.System
+        && query is { Kind: RequestKind.Query } and not QueryBarrier
+        && CallTimes.IdOf(query.Payload.Memory) is { } id
+        && _queries.Times.NeedsWorker(id);
 }

@@ -33,7 +33,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private readonly Queries _queries;
     private readonly Completions _completions;
     private readonly SnapshotBacklog _backlog;
-    private readonly SlowCallWarning _slowCalls;
+    private readonly SlowCallLog _slowCalls;
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
     private readonly CallCost _cost = new();
@@ -46,7 +46,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     public ApplyLoop(
         NodeContext node, ClusterGroup group, ClusterView view, RaftCore core, GroupLog log, GroupMachineSlot machine, MachineLoans loans,
         ProposalWaiters waiters, PendingReads reads, Queries queries, Completions completions, SnapshotBacklog backlog, CommandCosts costs,
-        SlowCallWarning slowCalls, ulong applied)
+        SlowCallLog slowCalls, ulong applied)
     {
         _node = node;
         _group = group;
@@ -233,14 +233,13 @@ internal sealed partial class ApplyLoop : IApplyObserver
             long stretchBegan = now;
             foreach (ref readonly Entry entry in _window.AsSpan(0, count))
             {
-                bool firesTimers = machine.NextTimerMs <= entry.LogTimeMs;
                 if ((needsWorker = NeedsWorker(entry, machine)) || !_machine.Apply(entry))
                     break;
                 run.Add(entry);
                 AwaitsStateHash = run.OrdersStateHash;
                 (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
                 Costs.OnApplied(entry.Index, machine.AppliedCommand, now - entryBegan);
-                _slowCalls.OnApplied(entry.Index, machine.AppliedCommand, firesTimers, now - entryBegan);
+                _slowCalls.OnShard(now - entryBegan);
                 if (AwaitsStateHash || now - stretchBegan > ApplyPace.StretchUsMax)
                     break;
             }

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ReplicatedState.Batches;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
@@ -7,14 +8,13 @@ namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>The time that each of a machine's commands has taken lately, and the work in a leader's log. Owned by the shard.</summary>
 /// <remarks>An average of all entries would let a burst of a slow command enter the log whole, after a time of quick ones.</remarks>
-internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, ShardBacklog shard)
+internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, ShardBacklog shard, CallTimes times)
 {
     /// <summary>So many calls of a command enter the log before its time is known.</summary>
     private const int UnknownMax = 64;
 
     private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
-    private readonly CallTimes _times = new();
 
     /// <summary>The first entry that counts as backlog. Those before it come from an earlier leadership.</summary>
     private ulong _firstIndex = None;
@@ -63,10 +63,13 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     /// <summary>Whether an entry has a command that isn't known to be quick enough for the shard.</summary>
     public bool NeedsWorker(in Entry entry)
     {
+        if (entry.Kind != EntryKind.Command)
+            return false;
         try
         {
-            return entry.Kind == EntryKind.Command
-                && _times.NeedsWorker(GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command));
+            // The shard can't stop within a batch, and doesn't know the times of its commands.
+            uint id = GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command);
+            return id == BatchFormat.Id || times.NeedsWorker(id);
         }
         catch (InvalidCommandException)
         {
@@ -90,7 +93,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     /// <summary>An entry was applied. <see cref="Publish"/> follows after the last one of a slice.</summary>
     public void OnApplied(ulong index, AppliedCommand? applied, long elapsedUs)
     {
-        if (applied is not (var id, var status))
+        if (applied is not (var id, var status, var timersUs))
             return;
         Command command = Find(id);
         if (index >= _firstIndex)
@@ -98,7 +101,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         if (status is null)
             return;
         command.Count(elapsedUs);
-        _times.Count(id, status.Value, elapsedUs);
+        times.Count(id, status.Value, elapsedUs - timersUs);
     }
 
     /// <summary>Sums the backlog up, for this group and for its shard.</summary>

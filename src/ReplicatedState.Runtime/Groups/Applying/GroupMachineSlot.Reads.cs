@@ -13,6 +13,15 @@ internal sealed partial class GroupMachineSlot
     /// <summary>Keeps other threads from the machine, so that the members for any thread don't block. Any thread.</summary>
     public MachineHold TryHold() => Readable is { } current ? current.TryHold() : default;
 
+    /// <summary>The same, but waits for a long call. Any thread.</summary>
+    public MachineHold Hold()
+    {
+        if (Readable is not { } current)
+            return default;
+        current.Gate.Enter();
+        return new MachineHold(current.Gate);
+    }
+
     /// <summary>True if the machine is available and has applied this index. Any thread.</summary>
     public bool HasApplied(ulong index)
     {

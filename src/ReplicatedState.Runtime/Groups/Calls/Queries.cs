@@ -21,12 +21,13 @@ internal sealed partial class Queries(
     PendingReads pending,
     Watches watches,
     CursorTable cursors,
-    Completions completions)
+    Completions completions,
+    CallTimes times)
 {
     private long _refreshedAtMs = long.MinValue;
 
     /// <summary>Which queries may run on the shard.</summary>
-    public CallTimes Times { get; } = new();
+    public CallTimes Times => times;
 
     /// <summary>Takes an admitted query for which the current state may be too old, or whose machine is busy or slow.</summary>
     public void Take(NodeRequest query)
@@ -109,6 +110,7 @@ internal sealed partial class Queries(
 
         if (query.InPages)
             return RunInPages(query, body, out code, out message, out applied, out rest);
+        using MachineHold hold = machine.Hold(); // first, because the wait for another query isn't this one's time
         long beganUs = node.Clock.MonotonicUs;
         ReplyStatus status = machine.Query(query.Payload.Memory, body, out code, out message, out applied);
         Times.Count(query.Payload.Memory, status, node.Clock.MonotonicUs - beganUs);
