@@ -38,9 +38,7 @@ internal sealed class SlowCallLog(NodeContext node, string group, StateMachineMa
     {
         if (elapsedUs < _fromUs || members is null)
             return;
-        string name = members.FirstOrDefault(member => member.Id == id) is { } known ? $"the {kind} '{known.Name}'"
-            : id == BatchFormat.Id ? "a batch of commands"
-            : $"the {kind} with the id {id}";
+        string name = NameOf(kind, members, id);
         long nowUs = node.Clock.MonotonicUs;
         lock (_gate)
         {
@@ -52,4 +50,9 @@ internal sealed class SlowCallLog(NodeContext node, string group, StateMachineMa
 
         node.Log.SlowCall(group, name, elapsedUs / 1000);
     }
+
+    private static string NameOf(string kind, IReadOnlyList<ManifestMember> members, uint id) =>
+        members.FirstOrDefault(member => member.Id == id) is { } known ? $"the {kind} '{known.Name}'"
+        : id == BatchFormat.Id ? "a batch of commands"
+        : $"the {kind} with the id {id}";
 }
