@@ -223,7 +223,7 @@ internal sealed partial class NodeLog(ILogger logger)
         55,
         LogLevel.Warning,
         "Group {GroupName}: {Call} took {ElapsedMs} ms on the thread that sends heartbeats, which can cause an election. "
-            + "Unless the process was paused, give the slow case a command or query of its own, or split its work")]
+            + "Unless the process was paused, give the slow case a method of its own, outside batches, or split its work")]
     public partial void HeldShard(string groupName, string call, long elapsedMs);
 
     [LoggerMessage(

@@ -145,13 +145,16 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
-    public void A_batch_always_runs_on_a_worker()
+    public void A_slow_batch_among_quick_ones_is_named_and_sends_the_next_ones_to_a_worker()
     {
         TestCluster cluster = QuickCluster();
-        byte[] batch = EncodedBatch.Of(Tally.Add("a", 1), Tally.Add("b", 1));
+        bool RunsInBatchOnWorker(byte[] command) => RunsOnWorker(cluster, () => cluster.Leader.Command(EncodedBatch.Of(command)));
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "speak" ? 900_000 : 0));
+        byte[] quick = Tally.Add("a", 1);
 
-        Assert.Equal([true, true], Enumerable.Range(0, 2).Select(_ => RunsOnWorker(cluster, () => cluster.Leader.Command(batch))));
-        Assert.Equal(2, TotalOfB(cluster));
+        Assert.Equal([true, false, false, true], new[] { quick, quick, Tally.Speak(), quick }.Select(RunsInBatchOnWorker));
+
+        Assert.Equal(1, cluster.Leader.Log.Count($"a batch of commands took 900 ms {HeldShard}"));
     }
 
     private static ReadConsistency Of(ConsistencyLevel level) =>

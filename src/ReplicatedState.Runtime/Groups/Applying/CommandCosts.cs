@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using ReplicatedState.Batches;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
@@ -67,9 +66,8 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
             return false;
         try
         {
-            // The shard can't stop within a batch, and doesn't know the times of its commands.
-            uint id = GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command);
-            return id == BatchFormat.Id || times.NeedsWorker(id);
+            // All batches count as one command. Looking at each of their commands would slow small batches by a seventh.
+            return times.NeedsWorker(GroupMachine.ReadCommandId(CommandEnvelope.Read(entry.Payload.Memory).Command));
         }
         catch (InvalidCommandException)
         {
