@@ -13,10 +13,13 @@ internal sealed class CallTimes(Action<uint, long> onSlow)
     /// <summary>A call that takes longer is too slow for the shard.</summary>
     public const long QuickUsMax = 1_000;
 
+    /// <summary>A query that takes this long is too slow for the thread that reads a connection.</summary>
+    public const long LongUs = 5_000;
+
     private const int QuickRunsOwedMax = 10_000;
 
     /// <summary>Has only calls that the machine has run, so callers can't fill it with unknown ids.</summary>
-    private readonly ConcurrentDictionary<uint, int> _quickRunsOwed = new(concurrencyLevel: 1, capacity: 1);
+    private readonly ConcurrentDictionary<uint, Runs> _byId = new(concurrencyLevel: 1, capacity: 1);
 
     /// <summary>Returns a call's id; null for bytes that the machine will refuse.</summary>
     public static uint? IdOf(ReadOnlyMemory<byte> call)
@@ -32,7 +35,10 @@ internal sealed class CallTimes(Action<uint, long> onSlow)
     }
 
     /// <summary>Whether a call has never succeeded here, or was too slow for the shard lately.</summary>
-    public bool NeedsWorker(uint id) => !_quickRunsOwed.TryGetValue(id, out int owed) || owed > 0;
+    public bool NeedsWorker(uint id) => !_byId.TryGetValue(id, out Runs? runs) || runs.QuickOwed > 0;
+
+    /// <summary>Whether the last two runs of a call were long. One proves nothing: it may have been compiled or interrupted.</summary>
+    public bool IsLong(ReadOnlyMemory<byte> call) => IdOf(call) is { } id && _byId.TryGetValue(id, out Runs? runs) && runs.LongInRow == 2;
 
     /// <inheritdoc cref="Count(uint, ReplyStatus, long)"/>
     public void Count(ReadOnlyMemory<byte> call, ReplyStatus status, long elapsedUs)
@@ -44,17 +50,25 @@ internal sealed class CallTimes(Action<uint, long> onSlow)
     /// <summary>A call has run. A lost update only changes how long it stays on the worker.</summary>
     public void Count(uint id, ReplyStatus status, long elapsedUs)
     {
-        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed))
+        if (status is not (ReplyStatus.Ok or ReplyStatus.Rejected or ReplyStatus.Failed or ReplyStatus.ResultTooLarge))
             return;
-        int owed = _quickRunsOwed.TryGetValue(id, out int known) ? known : 1;
+        Runs runs = _byId.GetOrAdd(id, static _ => new Runs());
         if (elapsedUs > QuickUsMax)
         {
-            _quickRunsOwed[id] = Math.Max(owed, (int)Math.Min(QuickRunsOwedMax, elapsedUs / QuickUsMax));
+            runs.QuickOwed = Math.Max(runs.QuickOwed, (int)Math.Min(QuickRunsOwedMax, elapsedUs / QuickUsMax));
+            runs.LongInRow = elapsedUs >= LongUs ? Math.Min(2, runs.LongInRow + 1) : 0;
             onSlow(id, elapsedUs);
         }
-        else if (owed > 0 && status == ReplyStatus.Ok) // a quick rejection says nothing about the time that a result takes
+        else if (status == ReplyStatus.Ok && runs is not { QuickOwed: 0, LongInRow: 0 }) // a quick rejection proves nothing
         {
-            _quickRunsOwed[id] = owed - 1;
+            (runs.QuickOwed, runs.LongInRow) = (Math.Max(0, runs.QuickOwed - 1), 0);
         }
+    }
+
+    private sealed class Runs
+    {
+        public int QuickOwed { get; set; } = 1;
+
+        public int LongInRow { get; set; }
     }
 }

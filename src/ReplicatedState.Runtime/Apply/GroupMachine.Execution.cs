@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using MessagePack;
 using ReplicatedState.Batches;
 using ReplicatedState.Consensus;
@@ -246,6 +247,11 @@ public sealed partial class GroupMachine
 
     internal static uint ReadCommandId(ReadOnlyMemory<byte> command)
     {
+        // Each replica reads an id several times. Most ids are hashes, for which this saves creating a reader.
+        ReadOnlySpan<byte> bytes = command.Span;
+        if (bytes is [> MessagePackCode.MinFixArray and <= MessagePackCode.MaxFixArray, MessagePackCode.UInt32, _, _, _, _, ..]
+            && bytes[0] - MessagePackCode.MinFixArray < bytes.Length)
+            return BinaryPrimitives.ReadUInt32BigEndian(bytes[2..]);
         var reader = new MessagePackReader(command);
         return CallFormat.ReadHeader(ref reader, out _);
     }

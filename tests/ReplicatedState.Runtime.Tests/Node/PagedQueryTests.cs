@@ -17,6 +17,17 @@ public sealed class PagedQueryTests : IDisposable
 
     public void Dispose() => Shelves.Hook = null;
 
+    [Fact]
+    public void A_slow_paged_query_is_named_in_the_log()
+    {
+        TestCluster cluster = Formed(1, Leases);
+        Shelves.Hook = () => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 900_000);
+
+        Assert.Equal(ReplyStatus.Ok, Ask(cluster, cluster.Leader, Shelves.BlocksCall(count: 1, Size)).Status);
+
+        Assert.Equal(1, cluster.Leader.Log.Count("the query 'Blocks' took 900 ms"));
+    }
+
     [Theory]
     [InlineData(ConsistencyLevel.Linearizable)]
     [InlineData(ConsistencyLevel.Lease)]

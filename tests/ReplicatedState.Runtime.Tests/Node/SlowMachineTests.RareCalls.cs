@@ -38,6 +38,49 @@ public sealed partial class SlowMachineTests
     }
 
     [Theory]
+    [InlineData(ConsistencyLevel.Local)]
+    [InlineData(ConsistencyLevel.Lease)]
+    public void A_rare_query_leaves_the_thread_of_its_connection_after_two_long_runs_and_returns_after_a_quick_one(ConsistencyLevel level)
+    {
+        TestCluster cluster = OneNodeWithLeases();
+        ReadConsistency consistency = level == ConsistencyLevel.Local ? ReadConsistency.Local : ReadConsistency.Lease;
+        bool RunsAtOnce(int reportMs)
+        {
+            CalmDown(cluster);
+            Assert.True(cluster.Leader.Query(Tally.TotalOf("a"), consistency).IsComplete);
+            HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "report" ? reportMs * 1000 : 0));
+            TestCall report = cluster.Leader.Query(Tally.Speak(), consistency);
+            bool isAtOnce = report.IsComplete;
+            cluster.RunUntil(() => report.IsComplete);
+            Assert.Equal(ReplyStatus.Ok, report.Status);
+            return isAtOnce;
+        }
+
+        int[] reportsMs = [5, 4, 5, 5, 5, 5, 0, 0];
+        Assert.Equal([true, true, true, true, false, false, false, true], reportsMs.Select(RunsAtOnce));
+    }
+
+    [Fact]
+    public void A_query_that_outlasts_its_lease_on_the_shard_is_named_and_runs_again_on_a_worker()
+    {
+        TestCluster cluster = OneNodeWithLeases();
+        RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.TotalOf("a")));
+        CalmDown(cluster);
+        TestCall? query = null;
+
+        // Two slow queries in a row send the next one to the shard.
+        HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "report" ? 5000 : 0));
+        cluster.Leader.Query(Tally.Speak(), ReadConsistency.Local);
+        cluster.Leader.Query(Tally.Speak(), ReadConsistency.Local);
+        int runs = 0;
+        HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (++runs == 1 ? 2_000_000 : 0));
+
+        Assert.True(RunsOnWorker(cluster, () => query = cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Lease)));
+
+        Assert.Equal((ReplyStatus.Ok, 2, 1), (query!.Status, runs, cluster.Leader.Log.Count($"took 2000 ms {HeldShard}")));
+    }
+
+    [Theory]
     [InlineData(0, false)]
     [InlineData(5000, true)]
     public void A_timer_fires_on_a_worker_the_first_time_and_then_only_if_it_was_slow(int timerUs, bool staysOnWorker)

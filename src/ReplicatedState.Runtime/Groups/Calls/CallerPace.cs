@@ -1,3 +1,5 @@
+using ReplicatedState.Runtime.Apply;
+
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
@@ -6,8 +8,6 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class CallerPace
 {
-    private const long SlowUs = 5_000;
-
     /// <summary>With this, slow queries take a hundredth of their callers' time.</summary>
     private const int PauseFactor = 100;
 
@@ -21,7 +21,7 @@ internal sealed class CallerPace
     /// <summary>Records a query. One slow query proves nothing: it may have been compiled or interrupted. Two in a row do.</summary>
     public void Count(long beganUs, long tookUs)
     {
-        bool isSlow = tookUs >= SlowUs;
+        bool isSlow = tookUs >= CallTimes.LongUs;
         long slowEndedUs = Volatile.Read(ref _slowEndedUs);
         if (isSlow != (slowEndedUs > 0))
             Volatile.Write(ref _slowEndedUs, isSlow ? beganUs + tookUs : 0);

@@ -79,7 +79,9 @@ internal sealed partial class Queries
     {
         reply = default;
         rest = null;
-        if (!_pace.Allows(query.ArrivedUs))
+
+        // The pace knows a machine whose queries are all slow, and the times know a rare report among quick ones.
+        if (!_pace.Allows(query.ArrivedUs) || Times.IsLong(query.Payload.Memory))
             return false;
         if (query.InPages
             || IsGivenUp(query)

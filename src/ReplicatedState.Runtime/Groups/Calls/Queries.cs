@@ -108,11 +108,11 @@ internal sealed partial class Queries(
             return ReplyStatus.Ok;
         }
 
-        if (query.InPages)
-            return RunInPages(query, body, out code, out message, out applied, out rest);
         using MachineHold hold = machine.Hold(); // first, because the wait for another query isn't this one's time
         long beganUs = node.Clock.MonotonicUs;
-        ReplyStatus status = machine.Query(query.Payload.Memory, body, out code, out message, out applied);
+        ReplyStatus status = query.InPages
+            ? RunInPages(query, body, out code, out message, out applied, out rest)
+            : machine.Query(query.Payload.Memory, body, out code, out message, out applied);
         Times.Count(query.Payload.Memory, status, node.Clock.MonotonicUs - beganUs);
         return status;
     }
