@@ -61,6 +61,21 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_rare_query_leaves_the_thread_of_a_caller_in_the_process_only_after_two_long_runs_in_a_row()
+    {
+        TestCluster cluster = QuickCluster();
+        bool RunsAtOnce(int reportMs)
+        {
+            Assert.True(IsAnsweredInProcess(cluster, Tally.TotalOf("a")));
+            HookedTally.Hook = call => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (call == "report" ? reportMs * 1000 : 0));
+            return IsAnsweredInProcess(cluster, Tally.Speak());
+        }
+
+        int[] reportsMs = [5, 0, 5, 5, 5];
+        Assert.Equal([true, true, true, true, false], reportsMs.Select(RunsAtOnce));
+    }
+
+    [Fact]
     public void A_query_that_outlasts_its_lease_on_the_shard_is_named_and_runs_again_on_a_worker()
     {
         TestCluster cluster = OneNodeWithLeases();
@@ -134,9 +149,7 @@ public sealed partial class SlowMachineTests
     {
         TestCluster cluster = QuickCluster();
         HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 5000);
-        Assert.True(cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Queries
-            .TryAnswerOwn(Tally.TotalOf("a"), ReadConsistency.Local, out _, out ReplyBuffer body));
-        body.Dispose();
+        Assert.True(IsAnsweredInProcess(cluster, Tally.TotalOf("a")));
         HookedTally.Hook = null;
 
         Assert.True(RunsOnWorker(cluster, () => cluster.Leader.Query(Tally.TotalOf("a"))));
@@ -224,5 +237,14 @@ public sealed partial class SlowMachineTests
         cluster.RunUntil(() => call.IsComplete);
         cluster.RunFor(100); // until the next status is published
         return cluster.Leader.Group()!.ApplyHandOvers > before;
+    }
+
+    private static bool IsAnsweredInProcess(TestCluster cluster, byte[] query)
+    {
+        if (!cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Queries
+            .TryAnswerOwn(query, ReadConsistency.Local, out _, out ReplyBuffer body))
+            return false;
+        body.Dispose();
+        return true;
     }
 }

@@ -1,5 +1,4 @@
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Cursors;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Transport;
@@ -79,9 +78,7 @@ internal sealed partial class Queries
     {
         reply = default;
         rest = null;
-
-        // The pace knows a machine whose queries are all slow, and the times know a rare report among quick ones.
-        if (!_pace.Allows(query.ArrivedUs) || Times.IsLong(query.Payload.Memory))
+        if (!MayRunHere(query.Payload.Memory, query.ArrivedUs))
             return false;
         if (query.InPages
             || IsGivenUp(query)
@@ -95,19 +92,15 @@ internal sealed partial class Queries
         }
         else
         {
-            CountIfSlow(query.Payload.Memory, status, node.Clock.MonotonicUs - query.ArrivedUs);
+            Times.Count(query.Payload.Memory, status, node.Clock.MonotonicUs - query.ArrivedUs);
         }
 
         reply = new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied };
         return true;
     }
 
-    /// <summary>The same query may reach the shard next. Quick ones aren't counted, because finding their ids takes time.</summary>
-    private void CountIfSlow(ReadOnlyMemory<byte> query, ReplyStatus status, long tookUs)
-    {
-        if (tookUs > CallTimes.QuickUsMax)
-            Times.Count(query, status, tookUs);
-    }
+    /// <summary>The pace knows a machine whose queries are all slow, and the times know a rare report among quick ones.</summary>
+    private bool MayRunHere(ReadOnlyMemory<byte> query, long nowUs) => _pace.Allows(nowUs) && !Times.IsLong(query);
 
     private string? FlawOf(SessionToken token)
     {

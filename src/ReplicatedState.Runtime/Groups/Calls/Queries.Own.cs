@@ -52,7 +52,7 @@ internal sealed partial class Queries
         reply = default;
         body = default;
         long beganUs = node.Clock.MonotonicUs;
-        if (!_pace.Allows(beganUs) || wait?.DeadlineMs <= beganUs / 1000)
+        if (!MayRunHere(query, beganUs) || wait?.DeadlineMs <= beganUs / 1000)
             return false;
 
         // The query's culture is an async-local, and no async method lies between here and the caller.
@@ -64,7 +64,7 @@ internal sealed partial class Queries
             return false;
         long endedUs = node.Clock.MonotonicUs;
         _pace.Count(beganUs, endedUs - beganUs);
-        CountIfSlow(query, status.Value, endedUs - beganUs);
+        Times.Count(query, status.Value, endedUs - beganUs);
         if (leaseTerm is { } term && !EndRunByLease(term, beganUs, endedUs - beganUs))
         {
             body.Dispose();
