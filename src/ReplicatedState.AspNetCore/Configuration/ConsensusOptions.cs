@@ -133,4 +133,7 @@ public sealed class ConsensusOptions
 
     /// <summary>How many other nodes the configuration suggests. With discovery there is at least one.</summary>
     internal int OtherNodes => DiscoversPeers ? Math.Max(1, Discovery.ExpectedNodes - 1) : Math.Max(0, Peers.Count - 1);
+
+    /// <summary>The processors that the node may use. Tests on small computers pretend to have more.</summary>
+    internal int Processors { get; set; } = Environment.ProcessorCount;
 }

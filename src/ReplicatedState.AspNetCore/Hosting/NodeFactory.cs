@@ -54,6 +54,7 @@ internal static class NodeFactory
         return new NodeOptions
         {
             Name = configuration.NodeName,
+            Processors = options.Processors,
             ClusterLabel = options.ClusterId,
             PeerAddress = configuration.Addresses.AdvertisedPeer,
             HttpAddress = configuration.Addresses.AdvertisedHttp,

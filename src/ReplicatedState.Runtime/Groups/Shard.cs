@@ -42,7 +42,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         _ordinal = ordinal;
         _closedDown = closedDown;
         Clock = new ShardClock(_node.Clock, _node.Options.Raft);
-        _groups = new ShardGroups(services, this, directory, handedOver);
+        _groups = new ShardGroups(services, this, directory, isOnlyShard: shards == 1, handedOver);
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
         Workers = new ApplyWorkers(_node, services.Scheduler);
         Commits = new CommitTurns(_node);

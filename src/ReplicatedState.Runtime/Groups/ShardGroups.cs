@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// The groups of a shard. A turn drives their cores, sends their messages, gives the storage thread one batch, and applies and answers
 /// while machines are quick. One thread at a time.
 /// </summary>
-internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, Action<bool> handedOver)
+internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDirectory directory, bool isOnlyShard, Action<bool> handedOver)
 {
     private readonly ShardTimer _timer = new(services.Node.Options, services.Node.Clock.MonotonicMs);
     private readonly List<GroupReplica> _groups = [];
@@ -47,18 +47,18 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         bool hasEndedWait = false;
         foreach (GroupReplica group in _touched)
         {
-            if (isActorThread || !group.Parts.Apply.HasMore)
+            if (isActorThread || !HasWorkForActor(group, isActorThread))
                 group.ApplyAndAnswer();
             group.Advance();
             group.EndTurn();
             hasEndedWait |= group.Parts.Incoming.PublishAwaited();
-            more |= group.Parts.Apply.HasMore;
+            more |= HasWorkForActor(group, isActorThread);
             _areAllQuiescent &= group.Parts.Quiescence.IsQuiescent;
             group.IsTouched = false;
         }
 
         Flush(now.MonotonicMs);
-        KeepApplying();
+        KeepApplying(isActorThread);
         shard.Outbox.ReportUnreachable(_groups);
         if (!NeedsTicks)
             shard.Clock.SleepUntil(NextTurnMs);
@@ -267,14 +267,18 @@ internal sealed class ShardGroups(GroupServices services, Shard shard, GroupDire
         }
     }
 
-    /// <summary>Keeps the groups with more to apply for the next turn.</summary>
-    private void KeepApplying()
+    /// <summary>A thread that brings a peer's frames serves all shards, so a suddenly slow query would hold up all of them.</summary>
+    private bool HasWorkForActor(GroupReplica group, bool isActorThread) =>
+        group.Parts.Apply.HasMore || (!isActorThread && !isOnlyShard && group.Parts.Apply.HasReadyQueries);
+
+    /// <summary>Keeps the groups with more to do for the next turn.</summary>
+    private void KeepApplying(bool isActorThread)
     {
         int kept = 0;
         for (int i = 0; i < _touched.Count; i++)
         {
             GroupReplica group = _touched[i];
-            if (!group.Parts.Apply.HasMore)
+            if (!HasWorkForActor(group, isActorThread))
                 continue;
             group.IsTouched = true;
             _touched[kept++] = group;

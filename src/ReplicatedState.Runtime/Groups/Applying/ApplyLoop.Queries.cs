@@ -7,6 +7,9 @@ namespace ReplicatedState.Runtime.Groups;
 // Answers quick queries on the shard. What doesn't fit into a slice goes to the worker.
 internal sealed partial class ApplyLoop
 {
+    /// <summary>True if <see cref="Run"/> would run queries.</summary>
+    public bool HasReadyQueries => _machine.IsFilled && !_machine.IsLent && _reads.HasReadyQueries(_machine.Applied);
+
     private bool TryAnswerReady()
     {
         long now = _node.Clock.MonotonicUs;

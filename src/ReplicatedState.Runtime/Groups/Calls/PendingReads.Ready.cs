@@ -8,28 +8,13 @@ internal sealed partial class PendingReads
     private readonly CallerPatience _patience = new();
 
     /// <summary>True if a batch can be answered now.</summary>
-    public bool HasReady(ulong applied)
-    {
-        foreach (ReadBatch batch in _asked)
-        {
-            if (batch.IsReady(applied))
-                return true;
-        }
-
-        return false;
-    }
+    public bool HasReady(ulong applied) => HasReady(applied, static _ => true);
 
     /// <summary>True if a batch that needs the apply worker can be answered now.</summary>
-    public bool HasReadyForWorker(ulong applied)
-    {
-        foreach (ReadBatch batch in _asked)
-        {
-            if (batch.NeedsWorker && batch.IsReady(applied))
-                return true;
-        }
+    public bool HasReadyForWorker(ulong applied) => HasReady(applied, static batch => batch.NeedsWorker);
 
-        return false;
-    }
+    /// <summary>True if a batch that runs the machine's code can be answered now.</summary>
+    public bool HasReadyQueries(ulong applied) => HasReady(applied, static batch => batch.RunsQueries);
 
     /// <summary>Takes a batch that can be answered now. The caller answers its queries and gives it to <see cref="PutBack"/>.</summary>
     public ReadBatch? TakeReady(ulong applied)
@@ -91,6 +76,17 @@ internal sealed partial class PendingReads
         }
 
         Recycle(batch);
+    }
+
+    private bool HasReady(ulong applied, Func<ReadBatch, bool> counts)
+    {
+        foreach (ReadBatch batch in _asked)
+        {
+            if (counts(batch) && batch.IsReady(applied))
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>

@@ -26,6 +26,9 @@ internal sealed class ReadBatch
     /// <summary>True if one of the queries may take too long for the shard, such as one with a result in pages.</summary>
     public bool NeedsWorker { get; set; }
 
+    /// <summary>False if there are only barriers, whose queries run elsewhere.</summary>
+    public bool RunsQueries { get; private set; }
+
     /// <summary>True while the question waits for the end of a transfer of leadership, to be asked again.</summary>
     public bool IsHeld { get; set; }
 
@@ -43,6 +46,7 @@ internal sealed class ReadBatch
     {
         Queries.Add(query);
         NeedsWorker |= query.InPages;
+        RunsQueries |= query is not QueryBarrier;
     }
 
     /// <summary>Whether any of the queries can be answered from a state that has applied this index.</summary>
@@ -79,6 +83,7 @@ internal sealed class ReadBatch
         IsOfSessions = false;
         EntryTerm = 0;
         NeedsWorker = false;
+        RunsQueries = false;
         IsHeld = false;
         BehindSinceMs = null;
     }

@@ -1,0 +1,32 @@
+using Microsoft.Extensions.DependencyInjection;
+using ReplicatedState.AspNetCore.Tests.Security;
+using ReplicatedState.Client;
+using ReplicatedState.Runtime.Node;
+
+namespace ReplicatedState.AspNetCore.Tests.Endpoints;
+
+/// <summary>Nodes with enough processors for a shard for each machine, on real threads.</summary>
+public sealed class SeveralShardsTests
+{
+    [Theory]
+    [InlineData("grpc")]
+    [InlineData("tcp")]
+    public async Task The_thread_that_reads_a_peers_frames_for_all_shards_runs_no_query(string transport)
+    {
+        var second = new SiteSettings(
+            static services => services.AddSingleton(new MachineRegistration("threads", StateMachineDefinition.Of<Threads>())),
+            static _ => { });
+        await using SecureCluster cluster = await SecureCluster.StartAsync(
+            2, static (_, consensus) => consensus.Processors = 4, formsCluster: false, second, transport);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { cluster.PeerAddress(0), cluster.PeerAddress(1) } });
+        var threads = new ThreadsClient(client.Machine("threads"));
+        using var patience = new CancellationTokenSource(Integration.Eventually.Patience);
+
+        for (int onShard = 0; onShard < 200;)
+        {
+            string name = await threads.NameAsync(cancellationToken: patience.Token);
+            Assert.Matches("^(shard|apply)", name);
+            onShard += name.StartsWith("shard", StringComparison.Ordinal) ? 1 : 0;
+        }
+    }
+}
