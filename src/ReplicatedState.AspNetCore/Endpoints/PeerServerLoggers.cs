@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.AspNetCore.Endpoints;
 
@@ -7,9 +8,7 @@ internal sealed class PeerServerLoggers(ILoggerFactory loggers) : ILoggerFactory
 {
     /// <inheritdoc/>
     public ILogger CreateLogger(string categoryName) =>
-        new Filtered(
-            loggers.CreateLogger(categoryName),
-            categoryName.StartsWith("Grpc.", StringComparison.Ordinal) ? LogLevel.Critical : LogLevel.Warning);
+        new Filtered(loggers.CreateLogger(categoryName), isGrpc: categoryName.StartsWith("Grpc.", StringComparison.Ordinal));
 
     /// <inheritdoc/>
     public void AddProvider(ILoggerProvider provider) => loggers.AddProvider(provider);
@@ -20,18 +19,25 @@ internal sealed class PeerServerLoggers(ILoggerFactory loggers) : ILoggerFactory
         // The application owns the factory.
     }
 
-    private sealed class Filtered(ILogger logger, LogLevel least) : ILogger
+    private sealed class Filtered(ILogger logger, bool isGrpc) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => logger.BeginScope(state);
 
-        public bool IsEnabled(LogLevel logLevel) => logLevel >= least && logger.IsEnabled(logLevel);
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= (isGrpc ? LogLevel.Error : LogLevel.Warning) && logger.IsEnabled(logLevel);
 
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel))
+            if (IsEnabled(logLevel) && (!isGrpc || logLevel == LogLevel.Critical || IsOwnFailure(eventId, exception)))
                 logger.Log(logLevel, eventId, state, exception, formatter);
         }
+
+        /// <summary>
+        /// gRPC also logs every broken connection as an error, often an <see cref="InvalidOperationException"/>. But nobody else would
+        /// log a lack of memory.
+        /// </summary>
+        private static bool IsOwnFailure(EventId id, Exception? exception) =>
+            id.Name == "ErrorExecutingServiceMethod" && exception is not null && !ConnectionFailure.IsOne(exception);
     }
 }
