@@ -22,14 +22,38 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
         {
             // The check creates no objects: a message can have millions of calls, far more than a stream admits.
             ReadOnlySpan<byte> bytes = slab.Bytes.AsSpan(0, (int)message.Length);
+            int readBytes = 0;
             for (var batch = new ProtoReader(bytes); TryReadCall(ref batch, out ReadOnlySpan<byte> call);)
-                _ = ClientRequestFields.Parse(call);
+                readBytes += IsCommand(ClientRequestFields.Parse(call)) ? 0 : call.Length;
+
+            // Commands move on to the log. A watch, or a query of a slow machine, would keep all their bytes while it waits.
+            bool copiesReads = bytes.Length > AdmissionLimit.SmallBytesMax && readBytes < bytes.Length / 4;
             for (var batch = new ProtoReader(bytes); TryReadCall(ref batch, out ReadOnlySpan<byte> call);)
-                Take(StreamCall.Read(ClientRequestFields.Parse(call), slab, batch.Position - call.Length), receivedMs);
+            {
+                ClientRequestFields fields = ClientRequestFields.Parse(call);
+                bool isCopied = copiesReads && !IsCommand(fields);
+                Take(isCopied ? ReadCopy(fields, call) : StreamCall.Read(fields, slab, batch.Position - call.Length), receivedMs);
+            }
         }
         finally
         {
             slab.Release();
+        }
+    }
+
+    private static bool IsCommand(in ClientRequestFields fields) => fields.Kind == (ulong)RequestKind.Command;
+
+    private static StreamCall ReadCopy(in ClientRequestFields fields, ReadOnlySpan<byte> call)
+    {
+        PayloadSlab own = RequestSlabs.Shared.Rent(call.Length);
+        try
+        {
+            call.CopyTo(own.Bytes);
+            return StreamCall.Read(fields, own, offset: 0);
+        }
+        finally
+        {
+            own.Release();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Google.Protobuf;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Requests;
@@ -46,6 +47,22 @@ public sealed class CallReceiverTests
         Receive(node, Batch(new ClientRequest { Kind = Kind.Query, TimeoutMs = 10 }, 3));
 
         Assert.Equal([10, 10, 10], node.Requests.Select(static asked => asked.DeadlineMs));
+    }
+
+    [Theory]
+    [InlineData(RequestKind.Query)]
+    [InlineData(RequestKind.Watch)]
+    public void A_waiting_read_does_not_keep_the_commands_of_its_message(RequestKind kind)
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        var command = new ClientRequest { Kind = Kind.Command, Payload = ByteString.CopyFrom(new byte[400]) };
+        var read = new ClientRequest { Kind = (Kind)kind, Payload = ByteString.CopyFrom(7, 8, 9) };
+
+        Receive(node, [.. Batch(command, 100), .. Batch(read, 1)]);
+
+        Assert.True(MemoryMarshal.TryGetArray(node.Kept.Last().Payload.Memory, out ArraySegment<byte> kept));
+        Assert.Equal<byte>([7, 8, 9], kept);
+        Assert.InRange(kept.Array!.Length, 3, AdmissionLimit.SmallBytesMax);
     }
 
     [Fact]
