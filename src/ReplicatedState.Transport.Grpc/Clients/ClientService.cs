@@ -37,7 +37,8 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
     private Task<WireMessage> SubmitAsync(RequestKind kind, UnaryCall call, ServerCallContext context)
     {
         HttpContext request = context.GetHttpContext();
-        _acceptor.Admit(request);
+        if (!_acceptor.TryAdmit(request))
+            throw RefusalStatus.TooManyClients();
         call.Kind = kind;
         call.TraceParent ??= request.Request.Headers.TraceParent;
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Transport.Grpc.Clients;
@@ -28,6 +29,11 @@ internal static class RefusalStatus
             trailers.Add(LeaderAddressTrailer, reply.LeaderAddress);
         return new RpcException(new Status(ToStatusCode(reply.Status), error.Message), trailers);
     }
+
+    /// <summary>Another node may have room, so the status is the one after which gRPC clients try again.</summary>
+    public static RpcException TooManyClients() => new(
+        new Status(StatusCode.Unavailable, ClientProtocol.Full),
+        new Metadata { { ErrorTrailer, new OverloadedException(ClientProtocol.Full).Code } });
 
     /// <summary>
     /// With <c>Unavailable</c>, <c>ResourceExhausted</c> and <c>DeadlineExceeded</c>, the command was definitely not executed. Only

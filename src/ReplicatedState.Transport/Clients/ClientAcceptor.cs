@@ -39,7 +39,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         // were lost.
         await stream.WriteHeadersAsync(headers).ConfigureAwait(false);
         if (!isAdmitted)
-            throw Full();
+            throw new RpcException(new Status(StatusCode.Unavailable, ClientProtocol.Full));
         using var writingEnds = new CancellationTokenSource();
         Task writing = WriteAsync(replies, stream, ending, writingEnds.Token);
         try
@@ -94,22 +94,13 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     /// <summary>The receiver of a client's calls.</summary>
     public IRequestSink SinkFor(HttpContext request) => (sink as IClientGateway)?.SinkFor(request.Request.Headers.Host) ?? sink;
 
-    /// <summary>Accepts a client's call if the number of client connections allows it: members need the others.</summary>
-    /// <exception cref="RpcException">Clients have too many connections already.</exception>
-    public void Admit(HttpContext request)
-    {
-        if (!TryAdmit(request))
-            throw Full();
-    }
-
     /// <summary>The largest result that both the node and the client accept, in bytes.</summary>
     public int ReplySizeMax(HttpContext request) => Math.Min(
         transport.Settings.MaxMessageSize,
         ClientProtocol.SizeIn(request.Request.Headers[ClientProtocol.MessageSizeHeader]) ?? int.MaxValue);
 
-    private static RpcException Full() => new(new Status(StatusCode.Unavailable, ClientProtocol.Full));
-
-    private bool TryAdmit(HttpContext request)
+    /// <summary>Accepts a client's call if the number of client connections allows it: members need the others.</summary>
+    public bool TryAdmit(HttpContext request)
     {
         IPeerPortConnection? connection = request.Features.Get<IPeerPortConnection>();
         if (request.Features.Get<ClientIdentity>() is { IsMember: true })

@@ -3,6 +3,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
@@ -66,6 +67,25 @@ public sealed class UnaryTests
     }
 
     [Fact]
+    public async Task A_node_with_too_many_clients_says_that_the_command_was_not_executed()
+    {
+        ScriptedNode node = ScriptedNode.Echo();
+        await using NodeHost host = await NodeHost.StartAsync(node, listen: static endpoint => endpoint.Use(next => connection =>
+        {
+            connection.Features.Set<IPeerPortConnection>(new SurplusConnection());
+            return next(connection);
+        }));
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+
+        var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
+
+        Assert.Equal(StatusCode.Unavailable, error.StatusCode);
+        Assert.Equal("CONSENSUS_OVERLOADED", error.Trailers.GetValue("consensus-error"));
+        Assert.Contains("transport.max_connections", error.Status.Detail, StringComparison.Ordinal);
+        Assert.Empty(node.Requests);
+    }
+
+    [Fact]
     public async Task A_paged_result_can_be_read_with_unary_calls()
     {
         var node = new ScriptedNode((_, request) =>
@@ -117,4 +137,11 @@ public sealed class UnaryTests
             WireCompatibilityTests.Method<ClientRequest, ClientReply>(MethodType.Unary, method), null,
             new CallOptions(deadline: TimeProvider.System.GetUtcNow().UtcDateTime + Wait.Limit, cancellationToken: cancellationToken),
             request);
+
+    private sealed class SurplusConnection : IPeerPortConnection
+    {
+        public bool TryServeClient() => false;
+
+        public void ServeMember() => throw new NotSupportedException();
+    }
 }
