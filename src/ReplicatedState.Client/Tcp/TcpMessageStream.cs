@@ -17,6 +17,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     private long _checkedAt;
     private int _silentChecks;
     private bool _hasWritten;
+    private bool _isPingWaiting;
     private volatile bool _isReading;
     private volatile bool _hasTimedOut;
 
@@ -177,13 +178,22 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         return output.FlushAsync(cancellation);
     }
 
-    /// <summary>Sends a ping or a pong, unless a write is under way: its bytes show as well that this end is alive.</summary>
-    private async Task SignalAsync(TcpFrameKind kind)
+    /// <summary>Sends a ping or a pong. During a write that is needless, because its bytes show as well that this end is alive.</summary>
+    /// <param name="kind">Which of the two.</param>
+    /// <param name="wantsAnswer">Whether the other end is silent. It may never ping by itself, so the ping waits for the write.</param>
+    private async Task SignalAsync(TcpFrameKind kind, bool wantsAnswer = false)
     {
+        if (!_writing.Wait(0))
+        {
+            if (!wantsAnswer || Interlocked.Exchange(ref _isPingWaiting, true))
+                return;
+            await _writing.WaitAsync().ConfigureAwait(false);
+            Volatile.Write(ref _isPingWaiting, false);
+        }
+
         try
         {
-            if (_writing.Wait(0))
-                await WriteAndReleaseAsync(kind, body: null, CancellationToken.None).ConfigureAwait(false);
+            await WriteAndReleaseAsync(kind, body: null, CancellationToken.None).ConfigureAwait(false);
         }
         catch (Exception e) when (ConnectionFailure.IsOne(e))
         {
@@ -217,7 +227,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         }
         else if (!Interlocked.Exchange(ref _hasWritten, false) || silentIntervals > 0)
         {
-            _ = SignalAsync(TcpFrameKind.Ping);
+            _ = SignalAsync(TcpFrameKind.Ping, wantsAnswer: silentIntervals > 0);
         }
     }
 

@@ -119,6 +119,39 @@ public sealed class FramingTests
     }
 
     [Fact]
+    public async Task An_end_that_always_writes_still_pings_one_that_only_answers()
+    {
+        var time = new FakeTimeProvider();
+        var narrow = new PipeOptions(
+            readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 50,
+            resumeWriterThreshold: 1, useSynchronizationContext: false);
+        Pipe there = new(narrow), back = new(Inline);
+        using var near = new PipeEnd(back, there, new() { TimeProvider = time });
+        await back.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
+        await near.ReadHeadersAsync(default);
+        _ = StreamDrain.RunAsync(near, default);
+        using WireMessage message = WireMessage.Copy(new ReadOnlySequence<byte>(new byte[100]));
+
+        // Each message takes a second, so every check finds a write under way.
+        for (int second = 0; second < 20; second++)
+        {
+            Task writing = near.WriteAsync(message).AsTask();
+            time.Advance(TimeSpan.FromSeconds(1));
+            for (TcpFrameKind kind = default; kind != TcpFrameKind.Message;)
+            {
+                ReadResult read = await there.Reader.ReadAsync().AsTask().WaitAsync(Wait.Limit);
+                Assert.True(TcpProtocol.TryRead(read.Buffer, 100, out kind, out ReadOnlySequence<byte> body));
+                there.Reader.AdvanceTo(body.End);
+                if (kind == TcpFrameKind.Ping)
+                    await back.Writer.WriteAsync(Encode(TcpFrameKind.Pong, []));
+            }
+
+            await writing.WaitAsync(Wait.Limit);
+            Assert.False(near.IsAborted);
+        }
+    }
+
+    [Fact]
     public async Task Checks_that_a_starved_pool_runs_in_a_row_close_no_connection()
     {
         var time = new FakeTimeProvider();
