@@ -31,6 +31,14 @@ internal sealed partial class CallStream
                         return;
                     message = TakeWanted();
                     isLast = _retired;
+
+                    // Under the lock, because a taken call counts as sent: the stream's end would leave its outcome unknown.
+                    if (message?.Length > _messageSizeMax)
+                    {
+                        using (message)
+                            Refuse(message);
+                        continue;
+                    }
                 }
 
                 if (message is null && isLast)
@@ -47,9 +55,7 @@ internal sealed partial class CallStream
 
                 using (message)
                 {
-                    if (message.Length > _messageSizeMax)
-                        Refuse(message);
-                    else if (message.Length > 0)
+                    if (message.Length > 0)
                         await writer.WriteAsync(message).ConfigureAwait(false);
                 }
             }
@@ -91,11 +97,7 @@ internal sealed partial class CallStream
     {
         var batch = new ProtoReader(message.Bytes);
         batch.TryReadField(out _);
-        ulong id = ClientRequestFields.Parse(batch.Bytes()).Id;
-        PendingReply? pending;
-        lock (_gate)
-            pending = Remove(id);
-        pending?.Settle(new EndpointReply
+        Remove(ClientRequestFields.Parse(batch.Bytes()).Id)?.Settle(new EndpointReply
         {
             Status = ReplyStatus.PayloadTooLarge,
             Message = $"The encoded call has {message.Length} bytes; "

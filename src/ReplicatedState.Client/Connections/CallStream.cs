@@ -154,7 +154,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
         string reason = "the node ended the stream";
         ReplyStatus refusal = ReplyStatus.Ok;
-        Task writing = WriteAsync(_call);
+        Task writing = _call.IsBeingRefused ? Task.CompletedTask : WriteAsync(_call);
         try
         {
             await _call.ReadAllAsync(this, CancellationToken.None).ConfigureAwait(false);

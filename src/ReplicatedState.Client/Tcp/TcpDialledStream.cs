@@ -16,6 +16,9 @@ internal sealed class TcpDialledStream(Stream connection, NodeConnector connecto
 
     public string Transport => "TCP";
 
+    /// <summary>Every release with this transport names its message size when it accepts a client.</summary>
+    public bool IsBeingRefused => ClientProtocol.AcceptedBy(Headers) is null;
+
     public IReadOnlyList<string>? CertificateNames => connector.CertificateNames;
 
     protected override Socket? Socket => connector.Socket;

@@ -37,6 +37,9 @@ internal interface IDialledStream : IMessageStream, IDisposable
     /// <summary>Whether the stream uses gRPC only because the node wasn't reached over TCP.</summary>
     bool IsFallback => false;
 
+    /// <summary>Whether the node has announced a refusal of the client, which a write could make unreadable.</summary>
+    bool IsBeingRefused => false;
+
     /// <summary>The names in the node's certificate; null if the connection isn't encrypted.</summary>
     IReadOnlyList<string>? CertificateNames { get; }
 

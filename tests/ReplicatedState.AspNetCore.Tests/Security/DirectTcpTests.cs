@@ -37,6 +37,7 @@ public sealed class DirectTcpTests
             cluster.PeerAddress(0), new ReplicatedStateClientOptions().Connections, name, [], greeting: null, default);
 
         RpcException refusal = await Assert.ThrowsAsync<RpcException>(() => StreamDrain.RunAsync(stream, default));
+        Assert.True(isPeer || stream.IsBeingRefused);
         Assert.Equal(StatusCode.Unauthenticated, refusal.StatusCode);
         Assert.Contains(reason, refusal.Status.Detail, StringComparison.Ordinal);
     }

@@ -41,6 +41,21 @@ public sealed class CallStreamTests
     }
 
     [Fact]
+    public async Task Nothing_is_written_to_a_node_that_has_announced_a_refusal()
+    {
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        var refusing = new BreakingStream { IsBeingRefused = true };
+        stream.Attach(refusing);
+        ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
+        Task serving = stream.ServeAsync();
+
+        refusing.End(new Status(StatusCode.Unauthenticated, "Not you."));
+
+        await serving.WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal(ReplyStatus.Unauthenticated, (await reply).Status);
+    }
+
+    [Fact]
     public async Task A_refusal_after_the_node_has_accepted_the_stream_leaves_the_outcome_of_sent_calls_open()
     {
         using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
@@ -203,6 +218,8 @@ public sealed class CallStreamTests
 
         public Metadata Headers { get; init; } = Metadata.Empty;
 
+        public bool IsBeingRefused { get; init; }
+
         public IReadOnlyList<string>? CertificateNames => null;
 
         public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation) =>
@@ -212,6 +229,8 @@ public sealed class CallStreamTests
 
         public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) => new(_ended.Task);
 
-        public void Dispose() => _ended.TrySetException(new RpcException(new Status(StatusCode.Cancelled, "cancelled")));
+        public void End(Status status) => _ended.TrySetException(new RpcException(status));
+
+        public void Dispose() => End(new Status(StatusCode.Cancelled, "cancelled"));
     }
 }
