@@ -112,7 +112,7 @@ public sealed class GrpcTransportOptions
     internal TransportSettings ToSettings(TimeProvider time) => new()
     {
         MaxMessageSize = MaxMessageSize,
-        Timeout = Timeout,
+        Timeout = ConnectionSettings.AtMostADay(Timeout),
         EnableMultiplexing = EnableMultiplexing,
         ReconnectDelay = ReconnectDelay,
         ReconnectDelayMax = ReconnectDelayMax,

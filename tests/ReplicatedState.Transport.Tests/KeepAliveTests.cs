@@ -53,6 +53,41 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task Lanes_and_clients_connect_with_the_longest_times()
+    {
+        TimeSpan never = TimeSpan.MaxValue;
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo(), options =>
+        {
+            options.Timeout = options.ConnectionTimeout = options.IdleTimeout = never;
+            options.KeepAliveInterval = options.KeepAliveTimeout = never;
+        });
+        host.Transport.Start(new RecordingReceiver());
+        using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
+        using var loggers = new LoggerFactory([host.Log]);
+        var options = new ReplicatedStateClientOptions { Endpoints = { host.Address }, Resilience = { CircuitBreakerTimeout = never } };
+        options.ConnectTimeout = options.KeepAliveInterval = options.KeepAliveTimeout = options.Resilience.MaxRetryDelay = never;
+        await using var client = new ReplicatedStateClient(options, loggers);
+
+        (await client.Machine().QueryAsync(Call.Of([1]), default, default)).Dispose();
+
+        await host.LoggedAsync($"is open ({Transport})");
+        await host.LoggedAsync($"is up ({Transport})", times: 3);
+    }
+
+    [Fact]
+    public async Task A_client_connects_with_ping_times_below_a_second()
+    {
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo());
+        var options = new ReplicatedStateClientOptions { Endpoints = { host.Address } };
+        options.KeepAliveInterval = options.KeepAliveTimeout = TimeSpan.FromMilliseconds(999);
+        await using var client = new ReplicatedStateClient(options);
+
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([1]), default, default);
+
+        Assert.Equal([1], reply.Bytes.ToArray());
+    }
+
+    [Fact]
     public async Task A_call_on_a_silent_connection_is_repeated_on_a_new_one_before_its_attempt_times_out()
     {
         await using NodeHost host = await StartAsync(ScriptedNode.Echo());

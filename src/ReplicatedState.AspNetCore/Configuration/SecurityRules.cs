@@ -36,6 +36,10 @@ internal static class SecurityRules
 
     private static void ValidateTls(SecuritySection security, ConfigurationReport report)
     {
+        if (security.ConnectionMaxAge < TimeSpan.FromSeconds(1) || security.ConnectionMaxAge > ConnectionAge.Longest)
+            report.Refuse(
+                $"security.connection_max_age: {Duration.Format(security.ConnectionMaxAge)} is not within 1s and "
+                + Duration.Format(ConnectionAge.Longest));
         if (!security.UsesTls)
         {
             if (security.CertFile.Length > 0 || security.CaFile.Length > 0)
@@ -45,10 +49,6 @@ internal static class SecurityRules
             return;
         }
 
-        if (security.ConnectionMaxAge < TimeSpan.FromSeconds(1) || security.ConnectionMaxAge > ConnectionAge.Longest)
-            report.Refuse(
-                $"security.connection_max_age: {Duration.Format(security.ConnectionMaxAge)} is not within 1s and "
-                + Duration.Format(ConnectionAge.Longest));
         if (security.CertFile.Length == 0)
             report.Refuse("security.cert_file is missing: TLS needs the node's certificate");
         if (security.EnableMtls && security.CaFile.Length == 0)

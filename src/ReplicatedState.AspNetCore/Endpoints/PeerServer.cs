@@ -15,6 +15,7 @@ using ReplicatedState.AspNetCore.Gateway;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport;
@@ -132,8 +133,8 @@ internal sealed class PeerServer(
         kestrel.Limits.MinResponseDataRate = null;
         if (section.KeepAlive)
         {
-            kestrel.Limits.Http2.KeepAlivePingDelay = section.KeepAliveInterval;
-            kestrel.Limits.Http2.KeepAlivePingTimeout = section.KeepAliveTimeout;
+            kestrel.Limits.Http2.KeepAlivePingDelay = ConnectionSettings.AtMostADay(section.KeepAliveInterval);
+            kestrel.Limits.Http2.KeepAlivePingTimeout = ConnectionSettings.AtMostADay(section.KeepAliveTimeout);
         }
 
         List<ListenOptions> endpoints = ServerEndpoints.ListenOptionsOf(kestrel);

@@ -16,16 +16,20 @@ internal sealed record ConnectionSettings
     /// <summary>TLS as the framework configures it, above what the connector does; null for none.</summary>
     public required SslClientAuthenticationOptions? Tls { get; init; }
 
-    public required TimeSpan ConnectTimeout { get; init; }
+    public required TimeSpan ConnectTimeout { get; init => field = AtMostADay(value); }
 
     /// <summary>How long a connection without streams is kept open.</summary>
-    public required TimeSpan IdleTimeout { get; init; }
+    public required TimeSpan IdleTimeout { get; init => field = AtMostADay(value); }
 
     /// <summary>How long a connection is used.</summary>
     public required TimeSpan MaxAge { get; init; }
 
     /// <summary>When a silent connection is pinged, and when it is closed; null for never.</summary>
-    public required (TimeSpan Interval, TimeSpan Timeout)? KeepAlive { get; init; }
+    public required (TimeSpan Interval, TimeSpan Timeout)? KeepAlive
+    {
+        get;
+        init => field = value is var (interval, timeout) ? (AtMostADay(interval), AtMostADay(timeout)) : null;
+    }
 
     /// <summary>The largest message that this end receives, in bytes.</summary>
     public required int ReceivedBytesMax { get; init; }
@@ -34,4 +38,7 @@ internal sealed record ConnectionSettings
     public bool LimitsUnsentBytes { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>Polly refuses more, and timers refuse 50 days. A huge value is a common way to ask for no limit.</summary>
+    public static TimeSpan AtMostADay(TimeSpan time) => new(Math.Min(time.Ticks, TimeSpan.TicksPerDay));
 }

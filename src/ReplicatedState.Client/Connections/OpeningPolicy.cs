@@ -39,8 +39,8 @@ internal sealed class OpeningPolicy
                 ShouldHandle = new PredicateBuilder().Handle<RpcException>().Handle<TimeoutRejectedException>(),
                 FailureRatio = 1.0,
                 MinimumThroughput = resilience.CircuitBreakerThreshold,
-                SamplingDuration = resilience.CircuitBreakerTimeout,
-                BreakDuration = resilience.CircuitBreakerTimeout,
+                SamplingDuration = ConnectionSettings.AtMostADay(resilience.CircuitBreakerTimeout),
+                BreakDuration = ConnectionSettings.AtMostADay(resilience.CircuitBreakerTimeout),
                 ManualControl = _breakerControl,
                 StateProvider = _breakerState,
             });
@@ -48,7 +48,9 @@ internal sealed class OpeningPolicy
 
         // The minimum timeout that Polly accepts is 10 ms.
         TimeSpan least = TimeSpan.FromMilliseconds(10);
-        Pipeline = builder.AddTimeout(options.ConnectTimeout > least ? options.ConnectTimeout : least).Build();
+        Pipeline = builder
+            .AddTimeout(options.ConnectTimeout > least ? ConnectionSettings.AtMostADay(options.ConnectTimeout) : least)
+            .Build();
     }
 
     /// <summary>Runs an opening behind the circuit breaker, with its time limit.</summary>

@@ -97,6 +97,10 @@ internal sealed class GrpcConnection : IDisposable
         return true;
     }
 
+    /// <summary>The handler refuses less than a second.</summary>
+    private static TimeSpan PingTime(TimeSpan? wanted) =>
+        wanted is { } time ? new TimeSpan(Math.Max(time.Ticks, TimeSpan.TicksPerSecond)) : Timeout.InfiniteTimeSpan;
+
     private SocketsHttpHandler Open()
     {
         _openedAt = _settings.Time.GetTimestamp();
@@ -111,8 +115,8 @@ internal sealed class GrpcConnection : IDisposable
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
             PooledConnectionIdleTimeout = _settings.IdleTimeout,
-            KeepAlivePingDelay = _settings.KeepAlive?.Interval ?? Timeout.InfiniteTimeSpan,
-            KeepAlivePingTimeout = _settings.KeepAlive?.Timeout ?? Timeout.InfiniteTimeSpan,
+            KeepAlivePingDelay = PingTime(_settings.KeepAlive?.Interval),
+            KeepAlivePingTimeout = PingTime(_settings.KeepAlive?.Timeout),
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         };
         if (_settings.Tls is not null)

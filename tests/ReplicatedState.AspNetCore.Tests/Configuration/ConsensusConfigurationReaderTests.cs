@@ -117,6 +117,7 @@ public sealed class ConsensusConfigurationReaderTests
 
     [Theory]
     [InlineData("security:enable_tls", "true", "security.cert_file is missing")]
+    [InlineData("security:connection_max_age", "21d", "security.connection_max_age: 504h is not within")]
     [InlineData("security:enable_encryption", "true", "security.encryption_key is missing")]
     [InlineData("admin_api:enable_auth", "true", "set admin_api.api_key")]
     [InlineData("discovery:auto_join", "true", "never changes the members")]

@@ -1,0 +1,41 @@
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Tests.Security;
+
+namespace ReplicatedState.AspNetCore.Tests.Configuration;
+
+/// <summary>People write a huge value to turn a limit off. Timers and libraries have limits of their own.</summary>
+public sealed class HugeValueTests
+{
+    private static readonly string[] NeedDisk = ["storage.low_space", "storage.reserve", "backup.interval"];
+
+    [Theory]
+    [InlineData("3650d", "transport.timeout")]
+    [InlineData("2147483647", "transport.max_connections")]
+    public async Task A_cluster_works_with_a_huge_value_for_every_key_that_accepts_it(string value, string example)
+    {
+        ConsensusKey[] keys =
+            [.. ConsensusKeys.All.Where(key => !Accepts(key, "127.0.0.1") && Accepts(key, value) && !NeedDisk.Contains(key.Path))];
+        Assert.Contains(example, keys.Select(static key => key.Path));
+
+        await using SecureCluster cluster = await SecureCluster.StartAsync(
+            2, (_, consensus) => Array.ForEach(keys, key => key.Assign(consensus, value)), transport: "tcp");
+
+        Assert.EndsWith("hello", await cluster.ServiceOf<ILedgerClient>(cluster.Follower).WriteAsync("hello"), StringComparison.Ordinal);
+    }
+
+    private static bool Accepts(ConsensusKey key, string value)
+    {
+        Configured configured = Configured.Json("{}");
+        try
+        {
+            key.Assign(configured.Options, value);
+        }
+        catch (FormatException)
+        {
+            return false;
+        }
+
+        ConsensusOptionsValidator.Validate(configured.Options, configured.Report);
+        return configured.Report.Problems.Count == 0;
+    }
+}
