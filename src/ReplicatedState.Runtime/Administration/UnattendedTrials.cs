@@ -13,7 +13,12 @@ internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
 
     /// <summary>A trial that nobody has asked for this long is void: the activation was put off, and the state has moved on.</summary>
     private const int StaleAfterMs = 10_000;
+
+    /// <summary>Each trial copies a state. With many shards, hundreds of instances would do that at once.</summary>
+    private const int MigratingMax = 16;
+
     private readonly Dictionary<string, Attempt> _attempts = new(StringComparer.Ordinal);
+    private readonly HashSet<VersionTrial> _migrating = [];
 
     /// <summary>Whether a version may be activated. Begins a trial if there is none.</summary>
     public bool HasPassed(ClusterGroup group, int version, long nowMs)
@@ -24,9 +29,9 @@ internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
             _attempts[group.Name] = last = new Attempt(versions.NewTrial(group, version), ReportAtMs: nowMs + RepeatAfterMs);
         last.AskedAtMs = nowMs;
 
-        if (!last.Trial.Advance(nowMs))
+        if (!Advance(last.Trial, nowMs))
         {
-            if (nowMs < last.ReportAtMs)
+            if (nowMs < last.ReportAtMs || last.Trial.AwaitsTurn)
                 return false;
             _attempts[group.Name] = last with { ReportAtMs = nowMs + RepeatAfterMs };
             log.VersionDelayed(version, group.Machine, group.Name, last.Trial.Delay);
@@ -42,6 +47,15 @@ internal sealed class UnattendedTrials(NodeLog log, VersionOrders versions)
         }
 
         return false;
+    }
+
+    private bool Advance(VersionTrial trial, long nowMs)
+    {
+        _migrating.RemoveWhere(static other => !other.Migrates);
+        bool hasEnded = trial.Advance(nowMs, mayMigrate: _migrating.Count < MigratingMax);
+        if (trial.Migrates)
+            _migrating.Add(trial);
+        return hasEnded;
     }
 
     private sealed record Attempt(VersionTrial Trial, long ReportAtMs, long? RepeatAtMs = null)

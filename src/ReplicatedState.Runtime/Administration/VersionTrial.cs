@@ -21,6 +21,7 @@ internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, 
     {
         NeedsBarrier,
         AwaitsBarrier,
+        AwaitsTurn,
         Migrates,
         Done,
     }
@@ -29,17 +30,30 @@ internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, 
     public string? Failure => _stage == Stage.Done ? _failure : null;
 
     /// <summary>Why the trial hasn't ended.</summary>
-    public string Delay => _stage == Stage.Migrates
+    public string Delay => _stage is Stage.AwaitsTurn or Stage.Migrates
         ? "the migrations are still running"
         : "its replica lags, is halted or in quarantine, or the group has no leader";
 
+    /// <summary>Whether the replica has been asked to migrate a copy of its state, and hasn't finished.</summary>
+    public bool Migrates => _stage == Stage.Migrates;
+
+    /// <summary>Whether the trial only waits for <see cref="Advance"/> to let it migrate.</summary>
+    public bool AwaitsTurn => _stage == Stage.AwaitsTurn;
+
     /// <summary>Advances the trial, and returns whether it has ended.</summary>
-    public bool Advance(long nowMs)
+    public bool Advance(long nowMs, bool mayMigrate = true)
     {
         if (_stage == Stage.NeedsBarrier && nowMs >= _repeatAtMs)
         {
             (_stage, _repeatAtMs) = (Stage.AwaitsBarrier, nowMs + RepeatAfterMs);
             calls.Submit(new ReadBarrier(Machine, nowMs + BarrierMsMax, OnBarrier));
+        }
+
+        if (_stage == Stage.AwaitsTurn && mayMigrate)
+        {
+            GroupReplica? replica = replicas.Find(Machine);
+            _stage = replica is null ? Stage.NeedsBarrier : Stage.Migrates;
+            replica?.Shard.Post(ShardMail.Operation(replica, this));
         }
 
         return _stage == Stage.Done;
@@ -55,8 +69,7 @@ internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, 
 
     private void OnBarrier(in NodeReply reply)
     {
-        GroupReplica? replica = reply.Status == ReplyStatus.Ok ? replicas.Find(Machine) : null;
-        _stage = replica is null ? Stage.NeedsBarrier : Stage.Migrates;
-        replica?.Shard.Post(ShardMail.Operation(replica, this));
+        _stage = reply.Status == ReplyStatus.Ok ? Stage.AwaitsTurn : Stage.NeedsBarrier;
+        supervisor.CheckNow();
     }
 }

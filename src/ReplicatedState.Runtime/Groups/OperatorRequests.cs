@@ -25,6 +25,9 @@ internal sealed class OperatorRequests(
     private readonly List<GroupOperation> _inspections = [];
     private readonly List<GroupOperation> _trials = [];
 
+    /// <summary>Whether a trial waits or runs.</summary>
+    public bool HasTrial => _trials.Count > 0;
+
     /// <summary>
     /// Carries out a request and completes it. An inspection completes when the state has been hashed, a trial when it has ended.
     /// </summary>
@@ -61,7 +64,7 @@ internal sealed class OperatorRequests(
     /// </summary>
     public bool TryBeginTrial()
     {
-        if (_trials.Count == 0)
+        if (!HasTrial)
             return false;
         if (machine.HaltReason is not null)
         {

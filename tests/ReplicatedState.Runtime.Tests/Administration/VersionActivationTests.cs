@@ -1,5 +1,6 @@
 using MessagePack;
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.SystemGroup;
@@ -299,6 +300,29 @@ public sealed class VersionActivationTests
         cluster.RunUntil(() => cluster.IsSettled);
         Assert.All(cluster.Nodes, node => Assert.Equal(1, node.Group()!.MachineVersion));
         Assert.All(cluster.Nodes, node => Assert.Null(node.Group()!.HaltReason));
+    }
+
+    [Fact]
+    public void At_most_16_instances_try_a_migration_at_once_on_a_node_with_many_shards()
+    {
+        static MachineRegistration[] Instances<TVersion>()
+            where TVersion : ISourceVersion =>
+            [.. MachinesOf<TVersion>(), .. Enumerable.Range(1, 39).Select(i => MachinesOf<TVersion>()[0] with { Name = $"t{i}" })];
+        TestCluster cluster = TestCluster.Formed(1, machines: Instances<First>());
+        TestNode node = cluster.Nodes[0];
+        node.Kill();
+        node.Machines = Instances<SecondWithMigration>();
+        node.Options = node.Options with { Shards = 8, Upgrade = new UpgradeOptions { AutoActivate = true } };
+        GroupReplica[] Tried() =>
+            [.. node.Running!.RunningParts.Groups.All.ToArray().Where(static group => group.Parts.Operators.HasTrial)];
+        node.Start();
+        node.Actors.Hold(name => Tried().Any(group => name == $"apply {group.Id}"));
+
+        cluster.RunFor(5_000);
+
+        Assert.Equal(16, Tried().Length);
+        node.Actors.Release();
+        cluster.RunUntil(() => node.Machines.All(machine => node.Group(machine.Name)!.MachineVersion == 2));
     }
 
     private static TestCluster OldCluster(bool auto = false)
