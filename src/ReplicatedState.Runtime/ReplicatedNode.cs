@@ -64,7 +64,7 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
 
     /// <summary>
     /// Called with a group's status each time its role, its term or its leader has changed here, and when the node stops, after which it
-    /// leads nothing. Called on a thread of the node, so it must not block. Set it before <see cref="Start"/>.
+    /// leads nothing. Called on the node's threads, several at once, so it must not block. Set it before <see cref="Start"/>.
     /// </summary>
     public Action<GroupStatus>? OnLeadershipChanged { get; set; }
 
@@ -248,16 +248,23 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
     private void Announce(NodeParts parts)
     {
         parts.View.Changed += _ => OnRecordsChanged?.Invoke();
-        parts.Node.LeadershipChanged += group => OnLeadershipChanged?.Invoke(group);
+        parts.Node.LeadershipChanged += group =>
+        {
+            OnLeadershipChanged?.Invoke(group);
+            if (parts.Node.IsStopped) // another thread has stopped the node during this turn, and may have announced that already
+                AnnounceNoLeader(group);
+        };
         parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
         parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();
         parts.Node.Stopping += () =>
         {
             foreach (GroupReplica replica in parts.Groups.All)
-                OnLeadershipChanged?.Invoke(
-                    replica.LastStatus with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
+                AnnounceNoLeader(replica.LastStatus);
         };
     }
+
+    private void AnnounceNoLeader(GroupStatus group) =>
+        OnLeadershipChanged?.Invoke(group with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
 
     internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
 

@@ -24,6 +24,21 @@ public sealed class DiskTroubleTests
     }
 
     [Fact]
+    public void A_victory_that_a_shard_announces_after_the_node_has_failed_is_taken_back()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        (ReplicatedNode node, GroupStatus won) = (cluster.Leader.Running!, cluster.Leader.Group()!);
+        NodeContext context = node.RunningParts.Node;
+        List<RaftRole> roles = [];
+        node.OnLeadershipChanged = group => roles.Add(group.Role);
+
+        context.Fail("Another thread has failed.", null);
+        context.OnLeadershipChanged(won);
+
+        Assert.Equal(RaftRole.Follower, roles[^1]);
+    }
+
+    [Fact]
     public void When_the_leaders_disk_fails_the_others_elect_and_keep_what_was_acknowledged()
     {
         TestCluster cluster = TestCluster.Formed(3);
