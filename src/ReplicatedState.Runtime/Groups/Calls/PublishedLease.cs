@@ -25,11 +25,11 @@ internal sealed class PublishedLease(RaftCore core, ShardClock clock)
     /// <summary>Returns the leader's term and commit index, if the lease holds at this moment. Any thread.</summary>
     public bool Holds(out HardState state)
     {
+        long endMs, stalls;
         lock (_gate)
-        {
-            state = _lease.State;
-            return _lease.EndMs > 0
-                && clock.TryRead(out ClockReading now) && clock.Stalls == _lease.Stalls && now.MonotonicMs < _lease.EndMs;
-        }
+            (endMs, stalls, state) = _lease;
+
+        // Outside the lock, which the shard needs. A lease that hasn't expired now hadn't when it was copied.
+        return endMs > 0 && clock.TryRead(out ClockReading now) && clock.Stalls == stalls && now.MonotonicMs < endMs;
     }
 }
