@@ -21,7 +21,7 @@ internal sealed class WakeSignal(bool isDeferred = false) : IValueTaskSource, IT
         _core.Reset();
         if (Interlocked.CompareExchange(ref _state, Waiting, Idle) == Idle)
             return new ValueTask(this, _core.Version);
-        Volatile.Write(ref _state, Idle);
+        Interlocked.Exchange(ref _state, Idle); // a fence, so that the waiter then sees the item of a signal that this erases
         return ValueTask.CompletedTask;
     }
 
