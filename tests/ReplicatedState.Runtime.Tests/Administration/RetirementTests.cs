@@ -100,6 +100,26 @@ public sealed class RetirementTests
     }
 
     [Fact]
+    public void A_new_member_whose_shard_was_busy_while_it_replayed_a_retirement_keeps_running()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: [First, Second]);
+        GroupReplica retired = cluster.Nodes[0].Running!.RunningParts.Groups.Find(Added)!;
+        Deploy(cluster, First);
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Machines = [First];
+        newcomer.Start();
+        MembershipSteps.Done(cluster, cluster.Nodes[1].Administer(AdministrationAction.AddMember, newcomer.Name));
+
+        // Each change of the records before the retirement has left such a mail.
+        for (int i = 0; i < 2; i++)
+            newcomer.Running!.RunningParts.Shards.Of(retired.Id).Post(ShardMail.StartGroup(retired.Description));
+        cluster.RunFor(1_000);
+
+        Assert.Null(newcomer.Running!.Failure);
+    }
+
+    [Fact]
     public void A_machine_that_one_binary_still_contains_is_not_retired()
     {
         TestCluster cluster = WithAddedMachine();
