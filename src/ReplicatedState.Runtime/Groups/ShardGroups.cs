@@ -23,7 +23,7 @@ internal sealed partial class ShardGroups(
 
     /// <summary>When a turn is due without mail. One timer serves all groups, and an empty shard has none.</summary>
     public long NextTurnMs => Math.Min(
-        shard.Outbox.DueMs,
+        _touched.Count > 0 ? Math.Min(shard.Outbox.DueMs, _now.MonotonicMs + 1) : shard.Outbox.DueMs,
         NeedsTicks ? _timer.NextTickMs : _groups.Count == 0 ? long.MaxValue : Math.Max(_timer.NextTickMs, _timer.NextTickOfAllMs));
 
     private bool NeedsTicks => !_areAllQuiescent || shard.Workers.Count > 0 || _handOverUntilMs != long.MaxValue;
@@ -165,14 +165,14 @@ internal sealed partial class ShardGroups(
     private bool HasWorkForActor(GroupReplica group, bool isActorThread) =>
         group.Parts.Apply.HasMore || (!isActorThread && !isOnlyShard && group.Parts.Apply.HasReadyQueries);
 
-    /// <summary>Keeps the groups with more to do for the next turn.</summary>
+    /// <summary>Keeps the groups with more to do for the next turn, which comes within a millisecond.</summary>
     private void KeepApplying(bool isActorThread)
     {
         int kept = 0;
         for (int i = 0; i < _touched.Count; i++)
         {
             GroupReplica group = _touched[i];
-            if (!HasWorkForActor(group, isActorThread))
+            if (!HasWorkForActor(group, isActorThread) && !group.Parts.Watches.AreHeldUp)
                 continue;
             group.IsTouched = true;
             _touched[kept++] = group;

@@ -96,26 +96,28 @@ public sealed class WatchTests
         ulong index = Emit(cluster, "old");
         TestCall waiting = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index + 1));
         cluster.RunFor(50);
-        GroupReplica group = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
-        using var held = new SemaphoreSlim(0);
-        using var done = new SemaphoreSlim(0);
-        var holder = new Thread(() =>
-        {
-            using MachineHold hold = group.Parts.Machine.TryHold();
-            held.Release();
-            done.Wait();
-        });
-        holder.Start();
-        held.Wait();
 
-        TestCall late = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index));
-        cluster.Scheduler.RunUntilIdle();
-        done.Release();
-        holder.Join();
+        TestCall late = WatchWhileBusy(cluster, Position(cluster, index));
         cluster.RunUntil(() => late.IsComplete, withinMs: 500);
 
         Assert.Equal(["old0"], late.Events.Texts);
         Assert.False(waiting.IsComplete);
+    }
+
+    [Fact]
+    public void A_watch_that_a_query_has_held_up_does_not_wait_for_the_next_tick()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        ulong index = Emit(cluster, "a");
+        Shard shard = cluster.Leader.Running!.RunningParts.Shards.All[0];
+        long TickedAtMs() => shard.Clock.TickedAtMs(cluster.Clock.NowUs / 1000, hasMail: true);
+        long lastTickMs = TickedAtMs();
+        cluster.StepUntil(() => TickedAtMs() > lastTickMs);
+
+        TestCall watch = WatchWhileBusy(cluster, Position(cluster, index));
+        cluster.RunFor(2);
+
+        Assert.True(watch.IsComplete);
     }
 
     [Fact]
@@ -244,6 +246,28 @@ public sealed class WatchTests
         cluster.RunUntil(() => poison.IsComplete && onLeader.IsComplete, withinMs: 2_000);
         Assert.Equal(ReplyStatus.MachineHalted, onLeader.Status);
         cluster.AssertAllCallsEnded();
+    }
+
+    /// <summary>Lets the shard take a watch while another thread holds the machine.</summary>
+    private static TestCall WatchWhileBusy(TestCluster cluster, EventPosition from)
+    {
+        GroupReplica group = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
+        using var held = new SemaphoreSlim(0);
+        using var done = new SemaphoreSlim(0);
+        var holder = new Thread(() =>
+        {
+            using MachineHold hold = group.Parts.Machine.TryHold();
+            held.Release();
+            done.Wait();
+        });
+        holder.Start();
+        held.Wait();
+        TestCall watch = cluster.Leader.Watch(Tally.TextEvent, from);
+        cluster.Scheduler.RunUntilIdle();
+        done.Release();
+        holder.Join();
+        Assert.False(watch.IsComplete);
+        return watch;
     }
 
     private static ulong Emit(TestCluster cluster, string text, int times = 1)

@@ -18,6 +18,10 @@ internal sealed class Watches(
 
     private readonly List<NodeRequest> _taken = [];
     private Func<NodeRequest, int>? _answer;
+    private bool _wasBusy;
+
+    /// <summary>Whether a query on another thread has kept watches from their events. Its end wakes nobody.</summary>
+    public bool AreHeldUp => _wasBusy && !machine.IsLent;
 
     /// <summary>Answers a watch if its events exist already, or refuses it. False if the shard has to handle it. Any thread.</summary>
     public bool TryAnswerAtOnce(NodeRequest call)
@@ -55,9 +59,11 @@ internal sealed class Watches(
     /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent or busy.</summary>
     public void AnswerReady()
     {
+        _wasBusy = false;
         if (machine.Machine is not { } current || !pending.HasNews(current))
             return;
         using MachineHold hold = machine.TryHold();
+        _wasBusy = hold.IsBusy;
         if (!hold.IsBusy)
             pending.AnswerReady(current, _answer ??= Answer);
     }
