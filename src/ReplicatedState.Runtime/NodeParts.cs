@@ -107,6 +107,7 @@ internal sealed class NodeParts
             Cursors = Cursors,
             Space = Space,
             LostEntries = lostEntries,
+            Commits = new CommitTurns(Node),
             Captures = new CaptureTurn(patienceMs: options.Raft.HeartbeatIntervalMs),
             Store = store,
             Stored = stored,

@@ -78,8 +78,8 @@ internal sealed class GroupParts
             Machines = new MachineSource(group.Id, definition, group.Genesis, node.Options.KnownBehaviorLevel, Apply, timerTimes);
         var versions = new GroupVersions(group, view, Machine, Machines);
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
-        var window = new CommitWindow(node, group.Id, Core, shard.Commits);
-        Lag = new VoterLag(Core, Apply, shard.Workers, new Headroom(node), shard.Commits);
+        var window = new CommitWindow(node, Core, services.Commits, new CommitTurns.Place(group.Id, shard));
+        Lag = new VoterLag(Core, Apply, shard.Workers, new Headroom(node), services.Commits);
         var queue = new CommandQueue(node, Core, Apply, window, Lag, services.Admission, Completions);
         Proposals = new Proposals(
             node,

@@ -46,6 +46,8 @@ internal sealed record GroupServices
 
     public required CaptureTurn Captures { get; init; }
 
+    public required CommitTurns Commits { get; init; }
+
     public required ILogStore Store { get; init; }
 
     public required StoredGroups Stored { get; init; }

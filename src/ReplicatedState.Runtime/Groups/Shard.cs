@@ -45,7 +45,6 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         _groups = new ShardGroups(services, this, directory, isOnlyShard: shards == 1, handedOver);
         Outbox = new ShardOutbox(services.Sender.NewAssembler(), _node.Options.Raft.TickMs);
         Workers = new ApplyWorkers(_node, services.Scheduler);
-        Commits = new CommitTurns(_node);
         Backlog = new ShardBacklog(_node, shards);
     }
 
@@ -69,9 +68,6 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
 
     /// <summary>The threads for long work on the groups' machines.</summary>
     public ApplyWorkers Workers { get; }
-
-    /// <summary>The limit on the groups' uncommitted bytes.</summary>
-    public CommitTurns Commits { get; }
 
     /// <summary>The limit on the groups' unapplied commands.</summary>
     public ShardBacklog Backlog { get; }
@@ -171,7 +167,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     /// <inheritdoc cref="ShardGroups.CloseWorkers"/>
     public void CloseWorkers(string why) => _groups.CloseWorkers(why);
 
-    /// <summary>Wakes the shard, to see that the node has stopped.</summary>
+    /// <summary>Wakes the shard without mail: the node has stopped, or one of its groups may append.</summary>
     public void Wake() => _wake?.Wake();
 
     /// <inheritdoc/>

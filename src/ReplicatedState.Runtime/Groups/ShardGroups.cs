@@ -111,7 +111,7 @@ internal sealed partial class ShardGroups(
         }
 
         shard.Workers.OnTick(nowMs, areCommandsQueued: services.Admission.QueuedBytes > 0);
-        shard.Commits.OnTick(nowMs);
+        services.Commits.OnTick(nowMs);
         if (_handOverUntilMs != long.MaxValue)
             HandOver(nowMs);
     }
@@ -152,12 +152,14 @@ internal sealed partial class ShardGroups(
     /// <summary>Gives the room that commits have freed to the groups whose commands wait for it.</summary>
     private void AdvanceWhileRoomLasts(long nowMs)
     {
-        while (shard.Commits.Next(nowMs) is { } id)
+        while (services.Commits.Next(shard, nowMs) is { } place)
         {
-            if (Find(id) is not { } group)
+            if (Find(place.Group) is not { } group)
                 continue;
             Touch(group);
+            place.HasTurn = true;
             group.Advance();
+            place.HasTurn = false;
         }
     }
 

@@ -9,7 +9,6 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
     : IDisposable
 {
     private const int RedialUs = 50_000;
-    private const int BufferedFramesMax = 1024;
     private const int LateUs = 5_000;
     private InMemoryTransport? _to;
     private IFrameSink? _sink;
@@ -25,7 +24,7 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
     public bool TrySend(ReadOnlySpan<byte> frame)
     {
         _isFull = _underWay > 0 && (_isFull || _bytesUnderWay + frame.Length > network.LaneBytesMax);
-        if (_sink is null || _isFull || _underWay >= BufferedFramesMax)
+        if (_sink is null || _isFull || _underWay >= network.LaneFramesMax)
             return false;
         FrameFate fate = network.Judge?.Invoke(from.Address, address, lane, frame) ?? FrameFate.Arrives;
         // A frame that is lost in transit counts as sent, because the sender doesn't notice the loss.

@@ -67,6 +67,9 @@ public sealed class InMemoryNetwork(VirtualClock clock, SeededRandom random)
     /// <summary>The bytes that a lane holds. Beyond them it refuses frames until it is empty, as those of real transports do.</summary>
     internal long LaneBytesMax { get; set; } = long.MaxValue;
 
+    /// <summary>The frames that a lane holds. Real lanes have no such limit; it lets small loads fill one.</summary>
+    internal int LaneFramesMax { get; set; } = 1024;
+
     internal SeededRandom Random => random;
 
     internal long NowUs => clock.NowUs;

@@ -125,17 +125,28 @@ public sealed class GroupIsolationTests
     [Fact]
     public void Without_a_memory_limit_the_backlogs_of_all_groups_take_about_half_of_the_heap()
     {
-        // The limit of a single shard would keep the commands out of the logs.
         TestCluster cluster = Started(
             1, machines: 10, node => (node.Heap.LimitBytes, node.Options) = (20 * Mebibyte, node.Options with { Shards = 10 }));
         TestNode node = cluster.Leader;
-        node.Actors.Hold(static name => name == "storage");
-
-        for (int i = 0; i < 300; i++)
+        void SendToHeldStorage(int commands)
         {
-            node.Command(Large, machine: cluster.Machines[i % 10].Name);
-            cluster.RunFor(1);
+            node.Actors.Hold(static name => name == "storage");
+            for (int i = 0; i < commands; i++)
+            {
+                node.Command(Large, machine: cluster.Machines[i % 10].Name);
+                cluster.RunFor(1);
+            }
         }
+
+        // Quick commits widen the limit of uncommitted bytes, which would keep the commands out of the logs.
+        foreach (int commands in (int[])[30, 80])
+        {
+            SendToHeldStorage(commands);
+            node.Actors.Release();
+            cluster.RunUntil(() => cluster.Calls.All(call => call.IsComplete));
+        }
+
+        SendToHeldStorage(300);
 
         Assert.InRange(node.Running!.Status.MemoryBytes, 9 * Mebibyte, 11 * Mebibyte);
         Assert.Equal(ReplyStatus.Overloaded, cluster.Calls[^1].Status);

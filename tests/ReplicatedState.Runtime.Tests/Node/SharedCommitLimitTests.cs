@@ -16,8 +16,10 @@ public sealed class SharedCommitLimitTests
 
     [Theory]
     [InlineData(32, 10_000, 1)]
-    [InlineData(32, 10_000, 2)]
+    [InlineData(32, 10_000, 8)]
+    [InlineData(32, 10_000, 32)]
     [InlineData(12, 200_000, 1)]
+    [InlineData(12, 200_000, 12)]
     public void The_link_carries_the_commands_of_callers_that_still_wait(int instances, int bytes, int shards)
     {
         TestCluster cluster = BehindSlowLinks(instances, shards);
@@ -27,11 +29,13 @@ public sealed class SharedCommitLimitTests
     }
 
     [Theory]
-    [InlineData(32, 10_000)]
-    [InlineData(8, 200_000)]
-    public void Each_command_succeeds_or_is_not_executed_and_the_instances_get_equal_shares(int instances, int bytes)
+    [InlineData(32, 10_000, 1)]
+    [InlineData(32, 10_000, 8)]
+    [InlineData(8, 200_000, 1)]
+    [InlineData(8, 200_000, 4)]
+    public void Each_command_succeeds_or_is_not_executed_and_the_instances_get_equal_shares(int instances, int bytes, int shards)
     {
-        TestCluster cluster = BehindSlowLinks(instances);
+        TestCluster cluster = BehindSlowLinks(instances, shards);
         Flood(cluster, bytes, timeoutMs: 3000, seconds: 10);
 
         List<Sent> sent = Flood(cluster, bytes, timeoutMs: 3000);
@@ -45,11 +49,13 @@ public sealed class SharedCommitLimitTests
     }
 
     [Theory]
-    [InlineData(10, 600)]
-    [InlineData(50_000, 1400)]
-    public void Another_instance_does_not_wait_for_the_queues_of_the_flooded_ones(int bytes, int withinMs)
+    [InlineData(10, 600, 1)]
+    [InlineData(10, 600, 8)]
+    [InlineData(50_000, 1400, 1)]
+    [InlineData(50_000, 1400, 8)]
+    public void Another_instance_does_not_wait_for_the_queues_of_the_flooded_ones(int bytes, int withinMs, int shards)
     {
-        TestCluster cluster = BehindSlowLinks(32);
+        TestCluster cluster = BehindSlowLinks(32, shards);
         Flood(cluster, 10_000, seconds: 10);
 
         TestCall call = cluster.Leader.Command(Command('b', bytes), machine: TestCluster.Machine);
@@ -59,23 +65,71 @@ public sealed class SharedCommitLimitTests
     }
 
     [Theory]
-    [InlineData(8)]
-    [InlineData(40)]
-    public void A_voter_that_was_down_catches_up_over_a_full_link(int instances)
+    [InlineData(8, 1, 40)]
+    [InlineData(40, 1, 40)]
+    [InlineData(40, 16, 50)]
+    public void A_voter_that_was_down_catches_up_over_a_full_link(int instances, int shards, int withinSeconds)
     {
-        TestCluster cluster = BehindSlowLinks(instances);
+        TestCluster cluster = BehindSlowLinks(instances, shards);
         (TestNode leader, TestNode follower) = (cluster.Nodes[0], cluster.Nodes[2]);
         follower.Kill();
         Flood(cluster, 10_000, timeoutMs: 2000, seconds: 6);
         follower.Start();
 
         AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.7, 0.9);
-        Flood(cluster, 10_000, timeoutMs: 2000);
+        Flood(cluster, 10_000, timeoutMs: 2000, seconds: withinSeconds - Seconds);
 
         Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 200);
         AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.85, 1);
 
         static long AppliedBy(TestNode node) => node.Running!.Status.Groups.Sum(static group => (long)group.Applied);
+    }
+
+    [Fact]
+    public void A_shard_that_hangs_does_not_hold_up_the_line()
+    {
+        TestCluster cluster = BehindSlowLinks(8, shards: 4);
+        List<Sent> sent = Flood(cluster, 10_000, seconds: 10);
+
+        cluster.Nodes[0].Actors.Hold(static name => name == "shard 2");
+        cluster.RunFor(2000);
+        int before = sent.Count(static each => each.IsOk);
+        cluster.RunFor(2000);
+
+        Assert.InRange(sent.Count(static each => each.IsOk) - before, 160, 260); // the link carries 200
+    }
+
+    [Fact]
+    public void A_shard_that_hangs_does_not_keep_the_room_of_the_others()
+    {
+        TestCluster cluster = WithStalledInstance(shards: 4);
+        Shard hung = cluster.Leader.Running!.RunningParts.Groups.Find(InstanceFor(cluster, 0))!.Shard;
+        cluster.Leader.Actors.Hold(name => name == hung.Name);
+        TestCall large = WaitingCommand(cluster);
+
+        cluster.RunUntil(() => large.IsComplete, withinMs: 2000);
+
+        Assert.Equal(ReplyStatus.Ok, large.Status);
+    }
+
+    [Fact]
+    public void A_group_whose_turn_has_come_gets_room_although_its_shard_has_read_the_clock_before_another()
+    {
+        const int bytes = 2 << 20;
+        NodeParts parts = Start(1).Leader.Running!.RunningParts;
+        var turns = new CommitTurns(parts.Node);
+        var place = new CommitTurns.Place(default, parts.Shards.All[0]);
+        turns.OnCommitted(place, turns.OnAppended(place, bytes, nowMs: 0), bytes, leftBytes: 0, nowMs: 1000);
+        turns.AddLag(new Consensus.RaftId(1), lagMs: 60_000, speed: 1);
+        turns.OnTick(nowMs: 5000);
+        turns.OnAppended(place, bytes, nowMs: 5000);
+        turns.Release(place);
+        Assert.Equal(0, turns.RoomFor(place, 0, bytes, nowMs: 5000));
+        turns.Join(place);
+
+        turns.Next(place.Shard, nowMs: 7000)!.HasTurn = true;
+
+        Assert.NotEqual(0, turns.RoomFor(place, 0, bytes, nowMs: 5000));
     }
 
     [Fact]
@@ -87,10 +141,12 @@ public sealed class SharedCommitLimitTests
         Assert.Equal(2, cluster.Leader.Log.Count("is overloaded. Commands arrive faster than the disks or the network can commit them."));
     }
 
-    [Fact]
-    public void A_burst_to_all_instances_of_distant_nodes_widens_the_limit_in_a_few_round_trips()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(8)]
+    public void A_burst_to_all_instances_of_distant_nodes_widens_the_limit_in_a_few_round_trips(int shards)
     {
-        TestCluster cluster = Start(32);
+        TestCluster cluster = Start(32, shards);
         cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 25_000;
         byte[] command = Command('a', 10_000);
 
@@ -174,14 +230,15 @@ public sealed class SharedCommitLimitTests
     private static TestCluster BehindSlowLinks(int instances, int shards = 1)
     {
         TestCluster cluster = Start(instances, shards);
+        (cluster.Network.LaneBytesMax, cluster.Network.LaneFramesMax) = (16 << 20, int.MaxValue); // as real lanes
         cluster.Network.TransmissionUs = static (_, bytes) => bytes * 1_000_000L / LinkBytesPerSecond;
         return cluster;
     }
 
     /// <summary>The entries of one instance fill the limit, and reach no follower.</summary>
-    private static TestCluster WithStalledInstance()
+    private static TestCluster WithStalledInstance(int shards = 1)
     {
-        TestCluster cluster = Start(2);
+        TestCluster cluster = Start(2, shards);
         cluster.Network.Judge = static (_, _, _, frame) => frame.IndexOf("ssssssss"u8) >= 0 ? FrameFate.Lost : FrameFate.Arrives;
         cluster.Leader.Command(Command('s', 2_500_000), machine: InstanceFor(cluster, 0));
         cluster.RunFor(10);

@@ -2,7 +2,7 @@ using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>The bytes that disks and links commit in a short time, learnt from the commits of one group or of a whole shard.</summary>
+/// <summary>The bytes that disks and links commit in a short time, learnt from the commits of one group or of a whole node.</summary>
 /// <remarks>
 /// Each commit gives a rate: the bytes committed since its batch was appended, over the time since the commit before those. A quick commit
 /// can only raise the estimate, because the load may have been too light to show more. A slow commit of many bytes replaces it.

@@ -3,65 +3,196 @@ using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Limits the uncommitted bytes of all groups that a shard leads. At the limit, they take turns. Owned by the shard.</summary>
+/// <summary>Limits the uncommitted bytes of all groups that a node leads. At the limit, they take turns. Any shard.</summary>
 /// <remarks>
-/// The groups share disks and links. Each has a least limit of its own, and may append one command of any size, which adds up.
+/// The groups share disks and links. Each has a least limit of its own, and may append one command of any size, which adds up. Limits of
+/// single shards would add up too, and none of them would know the capacity. Only changes take the lock: a stale estimate does no harm.
 /// </remarks>
 internal sealed class CommitTurns(NodeContext node)
 {
-    private readonly Queue<GroupId> _line = new();
-    private readonly HashSet<GroupId> _inLine = [];
-    private GroupId? _served;
+    private readonly Lock _gate = new();
+    private readonly CommitLimit _limit = new(node);
+    private readonly Headroom _headroom = new(node);
+    private readonly LinkedList<Place> _line = [];
 
-    /// <summary>The limit for all groups.</summary>
-    public CommitLimit Limit { get; } = new(node);
+    /// <summary>The groups whose bytes count in the limit.</summary>
+    private readonly HashSet<Place> _busy = [];
 
-    /// <summary>Lowers the rate of all groups while a voter catches up over their links.</summary>
-    public Headroom Headroom { get; } = new(node);
+    /// <summary>The latest time that a shard has brought. Each reads the clock when its turn begins.</summary>
+    private long _nowMs;
 
-    /// <summary>The number of groups whose bytes count in <see cref="Limit"/>.</summary>
-    public int BusyGroups { get; set; }
+    /// <summary>When the shard of the first group in line was woken for it; null if it wasn't.</summary>
+    private long? _calledAtMs;
+
+    /// <inheritdoc cref="CommitLimit.Bytes"/>
+    public long Bytes => _limit.Bytes;
+
+    /// <summary>Whether the rate of all groups is lowered, so that a voter catches up over their links.</summary>
+    public bool KeepsHeadroom => _headroom.IsKept;
+
+    /// <inheritdoc cref="CommitLimit.MsFor"/>
+    public double MsFor(long bytes, long nowMs) => _limit.MsFor(bytes, nowMs);
 
     /// <summary>The bytes that a group may append now.</summary>
-    /// <param name="group">The group.</param>
+    /// <param name="place">The group's place.</param>
     /// <param name="ownBytes">Its uncommitted bytes.</param>
     /// <param name="wantedBytes">The bytes of all its waiting commands.</param>
     /// <param name="nowMs">The time.</param>
-    public long RoomFor(GroupId group, long ownBytes, long wantedBytes, long nowMs)
+    public long RoomFor(Place place, long ownBytes, long wantedBytes, long nowMs)
     {
+        // At an earlier time than that of Next, a group could get one turn after another and no room.
+        nowMs = Math.Max(nowMs, Volatile.Read(ref _nowMs));
+
         // Groups with a light load share a reserve beyond the limit, so that they don't wait for the turns of flooded ones.
-        if (ownBytes + wantedBytes <= Limit.BytesMax / 8 / (BusyGroups + 1) && !IsInLine(group) && HeadroomAt(nowMs) > 0)
+        if (ownBytes + wantedBytes <= _limit.BytesMax / 8 / (_busy.Count + 1) && !place.IsInLine && HeadroomAt(nowMs) > 0)
             return wantedBytes;
-        return _line.Count == 0 || group == _served ? Math.Min(RoomAt(nowMs), Limit.BytesMax / (_line.Count + 1)) : 0;
+        int waiting = _line.Count;
+        return waiting == 0 || place.HasTurn ? Math.Min(RoomAt(nowMs), _limit.BytesMax / (waiting + 1)) : 0;
     }
 
-    /// <summary>Whether a group waits for its turn.</summary>
-    public bool IsInLine(GroupId group) => _inLine.Contains(group);
-
-    /// <summary>Puts a group at the end of the line, unless it has a place.</summary>
-    public void Join(GroupId group)
+    /// <summary>Puts a group at the end of the line, unless it is in it.</summary>
+    public void Join(Place place)
     {
-        if (_inLine.Add(group))
-            _line.Enqueue(group);
+        lock (_gate)
+        {
+            if (!place.IsInLine)
+                _line.AddLast(place.Node);
+        }
     }
 
-    /// <summary>Takes the first group out of the line if there is room. Its turn lasts until the next call.</summary>
-    public GroupId? Next(long nowMs)
+    /// <summary>Takes the first group out of the line if there is room. If another shard runs that group, it is woken instead.</summary>
+    public Place? Next(Shard asking, long nowMs)
     {
-        _served = _line.Count > 0 && RoomAt(nowMs) > 0 ? _line.Dequeue() : null;
-        if (_served is { } group)
-            _inLine.Remove(group);
-        return _served;
+        if (_line.Count == 0)
+            return null;
+        Place? first;
+        lock (_gate)
+        {
+            _nowMs = Math.Max(_nowMs, nowMs);
+            if (_nowMs - _calledAtMs > node.Options.Raft.TickMs && _line.First!.Value.Shard is var late && late != asking)
+                Dismiss(late);
+            if ((first = _line.First?.Value) is null || RoomAt(_nowMs) <= 0)
+            {
+                _calledAtMs = null;
+                return null;
+            }
+
+            if (first.Shard == asking)
+            {
+                _line.RemoveFirst();
+                _calledAtMs = null;
+                return first;
+            }
+
+            _calledAtMs ??= _nowMs;
+        }
+
+        first.Shard.Wake();
+        return null;
     }
 
-    /// <summary>Comes after the ticks of the groups.</summary>
+    /// <inheritdoc cref="CommitLimit.OnAppended"/>
+    public CommitLimit.Start OnAppended(Place place, long bytes, long nowMs)
+    {
+        lock (_gate)
+        {
+            _nowMs = Math.Max(_nowMs, nowMs);
+            _headroom.OnAppended(_limit.MsFor(bytes, _nowMs), _nowMs);
+            CommitLimit.Start start = _limit.OnAppended(bytes, _nowMs);
+            if (_busy.Add(place))
+                place.OverdueAtMs = _nowMs + _limit.OverdueMs;
+            place.Bytes += bytes;
+            return start;
+        }
+    }
+
+    /// <summary>Learns from the commit of a batch, after which its group has so many uncommitted bytes left.</summary>
+    public void OnCommitted(Place place, in CommitLimit.Start start, long bytes, long leftBytes, long nowMs)
+    {
+        lock (_gate)
+        {
+            _nowMs = Math.Max(_nowMs, nowMs);
+            _limit.OnCommitted(start, bytes, _nowMs);
+            place.OverdueAtMs = _nowMs + _limit.OverdueMs;
+            CountAtMost(place, leftBytes);
+        }
+    }
+
+    /// <summary>Frees the room of all bytes of a group.</summary>
+    public void Release(Place place)
+    {
+        lock (_gate)
+            CountAtMost(place, 0);
+    }
+
+    /// <inheritdoc cref="Headroom.Add"/>
+    public void AddLag(RaftId voter, double lagMs, double speed)
+    {
+        lock (_gate)
+            _headroom.Add(voter, lagMs, speed);
+    }
+
+    /// <summary>Any shard has ticked.</summary>
     public void OnTick(long nowMs)
     {
-        if (Headroom.IsDue(nowMs))
-            Headroom.Judge(nowMs);
+        lock (_gate)
+        {
+            _nowMs = Math.Max(_nowMs, nowMs);
+
+            // A group that can't commit, or whose shard hangs, mustn't keep the room of the others.
+            foreach (Place place in _busy)
+            {
+                if (_nowMs >= place.OverdueAtMs)
+                    CountAtMost(place, 0);
+            }
+
+            // The voters are judged when all shards have had a tick in which to add their lags.
+            long beforeMs = _nowMs - (2 * node.Options.Raft.TickMs);
+            if (_headroom.IsDue(beforeMs))
+                _headroom.Judge(beforeMs);
+        }
     }
 
-    private long RoomAt(long nowMs) => Math.Min(Limit.Room, HeadroomAt(nowMs));
+    private void CountAtMost(Place place, long bytes)
+    {
+        if (place.Bytes <= bytes)
+            return;
+        _limit.Release(place.Bytes - bytes);
+        place.Bytes = bytes;
+        if (bytes == 0)
+            _busy.Remove(place);
+    }
 
-    private long HeadroomAt(long nowMs) => Headroom.RoomFor(Limit.MsFor(1, nowMs), nowMs);
+    /// <summary>A shard that hangs mustn't hold up the line. Its groups join again in their next turns.</summary>
+    private void Dismiss(Shard late)
+    {
+        _calledAtMs = null;
+        foreach (Place place in _line.Where(place => place.Shard == late).ToArray())
+            _line.Remove(place.Node);
+    }
+
+    private long RoomAt(long nowMs) => Math.Min(_limit.Room, HeadroomAt(nowMs));
+
+    private long HeadroomAt(long nowMs) => _headroom.RoomFor(_limit.MsFor(1, nowMs), nowMs);
+
+    /// <summary>Stands for one group.</summary>
+    internal sealed class Place(GroupId group, Shard shard)
+    {
+        public GroupId Group => group;
+
+        public Shard Shard => shard;
+
+        public LinkedListNode<Place> Node => field ??= new(this);
+
+        public bool IsInLine => Node.List is not null;
+
+        /// <summary>The part of the group's uncommitted bytes that counts in the limit: the newest.</summary>
+        public long Bytes { get; set; }
+
+        /// <summary>When they stop counting, unless the group commits before.</summary>
+        public long OverdueAtMs { get; set; }
+
+        /// <summary>Set by the shard while it advances the group for its turn.</summary>
+        public bool HasTurn { get; set; }
+    }
 }

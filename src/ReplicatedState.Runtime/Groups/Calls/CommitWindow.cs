@@ -5,31 +5,25 @@ using ReplicatedState.Runtime.Requests;
 namespace ReplicatedState.Runtime.Groups;
 
 /// <summary>
-/// Limits the bytes that wait in a leader's log for their commit, by the group's own limit and that of its shard. Owned by the shard.
+/// Limits the bytes that wait in a leader's log for their commit, by the group's own limit and that of its node. Owned by the shard.
 /// </summary>
 /// <remarks>The own limit is for a group whose commits are slower than the others', for example because its voters lag.</remarks>
-internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore core, CommitTurns turns)
+internal sealed class CommitWindow(NodeContext node, RaftCore core, CommitTurns turns, CommitTurns.Place place)
 {
     /// <summary>About what an entry takes besides its command.</summary>
     private const int HeaderBytes = 32;
 
     private readonly Queue<Batch> _batches = new();
     private readonly CommitLimit _own = new(node);
-    private readonly CommitLimit _shared = turns.Limit;
-
-    /// <summary>The part of the uncommitted bytes that counts in the shard's limit: the newest.</summary>
-    private long _sharedBytes;
-
-    private long _overdueAtMs;
 
     /// <summary>The last index that is committed and on this node's disk, so that it can be applied.</summary>
     public ulong Committed => Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
 
-    /// <summary>Whether commands wait because other groups have taken most of the shard's room.</summary>
-    public bool AwaitsOthers => turns.IsInLine(group) && _shared.Bytes > 2 * _sharedBytes;
+    /// <summary>Whether commands wait because other groups have taken most of the node's room.</summary>
+    public bool AwaitsOthers => place.IsInLine && turns.Bytes > 2 * place.Bytes;
 
-    /// <summary>Whether commands wait because the shard leaves room on its links for a voter that lags.</summary>
-    public bool AwaitsVoter => turns.IsInLine(group) && turns.Headroom.IsKept;
+    /// <summary>Whether commands wait because the node leaves room on its links for a voter that lags.</summary>
+    public bool AwaitsVoter => place.IsInLine && turns.KeepsHeadroom;
 
     private long NowMs => core.Clock.MonotonicMs;
 
@@ -46,27 +40,22 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     }
 
     /// <summary>The bytes that may follow now, if so many wait. The last command may exceed them, so that one of any size passes.</summary>
-    public long RoomFor(long wantedBytes) => Math.Min(_own.Room, turns.RoomFor(group, _own.Bytes, wantedBytes, NowMs));
+    public long RoomFor(long wantedBytes) => Math.Min(_own.Room, turns.RoomFor(place, _own.Bytes, wantedBytes, NowMs));
 
-    /// <summary>Commands wait for room. If the shard's limit holds them up, the shard advances the group when its turn has come.</summary>
+    /// <summary>Commands wait for room. If the node's limit holds them up, the shard advances the group when its turn has come.</summary>
     public void AwaitRoom()
     {
         if (_own.Room > 0)
-            turns.Join(group);
+            turns.Join(place);
     }
 
     /// <summary>How long the uncommitted bytes and so many more take to commit; 0 unless commits have lately been the limit.</summary>
     public double MsUntilCommitted(long moreBytes) =>
-        Math.Max(_own.MsFor(_own.Bytes + moreBytes, NowMs), _shared.MsFor(_shared.Bytes + moreBytes, NowMs));
+        Math.Max(_own.MsFor(_own.Bytes + moreBytes, NowMs), turns.MsFor(turns.Bytes + moreBytes, NowMs));
 
     /// <summary>The core has accepted a batch of calls that takes so much room.</summary>
-    public void OnAppended(ulong lastIndex, long bytes)
-    {
-        _batches.Enqueue(new Batch(lastIndex, bytes, _own.OnAppended(bytes, NowMs), _shared.OnAppended(bytes, NowMs)));
-        if (_sharedBytes == 0)
-            (turns.BusyGroups, _overdueAtMs) = (turns.BusyGroups + 1, NowMs + _shared.OverdueMs);
-        _sharedBytes += bytes;
-    }
+    public void OnAppended(ulong lastIndex, long bytes) =>
+        _batches.Enqueue(new Batch(lastIndex, bytes, _own.OnAppended(bytes, NowMs), turns.OnAppended(place, bytes, NowMs)));
 
     /// <summary>Frees the room of the batches that can be applied, or of all if this node doesn't lead.</summary>
     public void Update()
@@ -83,12 +72,8 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
         {
             _own.Release(batch.Bytes);
             _own.OnCommitted(batch.Own, batch.Bytes, NowMs);
-            _shared.OnCommitted(batch.Shared, batch.Bytes, NowMs);
-            _overdueAtMs = NowMs + _shared.OverdueMs;
+            turns.OnCommitted(place, batch.Shared, batch.Bytes, _own.Bytes, NowMs);
         }
-
-        // A group that can't commit mustn't keep the room of the others.
-        ShareAtMost(NowMs < _overdueAtMs ? _own.Bytes : 0);
     }
 
     /// <summary>Frees the room of all batches.</summary>
@@ -96,7 +81,7 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     {
         _batches.Clear();
         _own.Release(_own.Bytes);
-        ShareAtMost(0);
+        turns.Release(place);
     }
 
     /// <summary>Frees the room that a burst has left.</summary>
@@ -104,16 +89,6 @@ internal sealed class CommitWindow(NodeContext node, GroupId group, RaftCore cor
     {
         if (_batches.Capacity > BurstEnd.KeptItems)
             _batches.TrimExcess();
-    }
-
-    private void ShareAtMost(long bytes)
-    {
-        if (_sharedBytes <= bytes)
-            return;
-        _shared.Release(_sharedBytes - bytes);
-        _sharedBytes = bytes;
-        if (bytes == 0)
-            turns.BusyGroups--;
     }
 
     private readonly record struct Batch(ulong LastIndex, long Bytes, CommitLimit.Start Own, CommitLimit.Start Shared);

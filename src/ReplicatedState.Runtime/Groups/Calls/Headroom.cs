@@ -3,7 +3,7 @@ using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Leaves some capacity of a machine, or of a shard's disks and links, unused while a voter lags. Owned by the shard.</summary>
+/// <summary>Leaves some capacity of a machine, or of a node's disks and links, unused while a voter lags. One writer at a time.</summary>
 /// <remarks>
 /// Under a full load, a voter as fast as the others would never catch up. It would stay unready, and the loss of another voter would stop
 /// the group for as long as it lags. So the leader takes only the commands that a slower group could. A lighter load doesn't notice that.

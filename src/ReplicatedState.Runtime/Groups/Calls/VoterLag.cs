@@ -2,7 +2,7 @@ using ReplicatedState.Consensus;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Tells the headrooms of a leader's machine and of its shard how far the voters lag, and how fast they are.</summary>
+/// <summary>Tells the headrooms of a leader's machine and of its node how far the voters lag, and how fast they are.</summary>
 /// <remarks>
 /// Groups that share cores become quicker when they get fewer commands, and would use up the headroom. So while it is kept, an entry counts
 /// with the time that it took under the full load, or with the voters' time if that is less.
@@ -35,13 +35,11 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
     /// <summary>The core has accepted a batch of calls.</summary>
     public void OnAppended(int calls, long bytes)
     {
-        long nowMs = core.Clock.MonotonicMs;
         _appended = (_appended.Calls + calls, _appended.Bytes + bytes);
-        machine.OnAppended(calls * ApplyMs, nowMs);
-        commits.Headroom.OnAppended(commits.Limit.MsFor(bytes, nowMs), nowMs);
+        machine.OnAppended(calls * ApplyMs, core.Clock.MonotonicMs);
     }
 
-    /// <summary>Measures the voters when the headrooms are due. The shard judges its own after the ticks of all groups.</summary>
+    /// <summary>Measures the voters when the headrooms are due. The node judges its own after the ticks of all groups.</summary>
     public void Look(long nowMs)
     {
         if (!machine.IsDue(nowMs))
@@ -50,7 +48,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
             _entryBytes = _appended.Bytes / _appended.Calls;
         if (core.Role != RaftRole.Leader)
             _members.Clear();
-        double commitMs = commits.Limit.MsFor(_entryBytes, nowMs);
+        double commitMs = commits.MsFor(_entryBytes, nowMs);
         double applyMs = _applyMsMin = MsUnderFullLoad();
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
@@ -66,7 +64,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
             double voterMs = Math.Min(applyMs, 1 / entriesPerMs);
             _applyMsMin = Math.Min(_applyMsMin, voterMs);
             machine.Add(voter, lag * voterMs, entriesPerMs * applyMs);
-            commits.Headroom.Add(voter, lag * commitMs, entriesPerMs * commitMs);
+            commits.AddLag(voter, lag * commitMs, entriesPerMs * commitMs);
         }
 
         (_lookedAtMs, _appended) = (nowMs, default);
