@@ -88,8 +88,10 @@ internal sealed class NodeProcess : IAsyncDisposable
             "node", Name, "--data", _dataDirectory, "--peers", _peers, "--port", $"{_port}", "--http-port", $"{HttpPort}"
         ])
             start.ArgumentList.Add(argument);
-        // Unless the variable is set, neighbours differ in their transport, and each restart changes it.
-        start.Environment.TryAdd("CONSENSUS_TRANSPORT_TYPE", (Name[^1] + _starts++) % 2 == 0 ? "grpc" : "tcp");
+        // Unless the variables are set, neighbours differ in their transport and their threads, and restarts change both.
+        int variant = Name[^1] + _starts++;
+        start.Environment.TryAdd("CONSENSUS_TRANSPORT_TYPE", variant % 2 == 0 ? "grpc" : "tcp");
+        start.Environment.TryAdd("DOTNET_PROCESSOR_COUNT", variant / 2 % 2 == 0 ? "2" : "8");
         Clock?.Govern(start);
         var process = new Process { StartInfo = start };
         process.OutputDataReceived += (_, line) => Log(line.Data);

@@ -58,7 +58,7 @@ internal static class RegisterNode
             // Short enough that some partitions break connections and some don't.
             consensus.Transport.KeepAliveInterval = TimeSpan.FromSeconds(1);
             consensus.Transport.KeepAliveTimeout = TimeSpan.FromSeconds(1);
-        }).AddStateMachine<Registers>();
+        }).AddStateMachine<Registers>().AddStateMachine<Registers>("spare"); // with many processors, it brings a second shard
         // The runner repeats requests at the current leader instead of waiting long for one node.
         builder.Services.AddSingleton<IClusterAdmin>(static provider =>
             new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()) { TimeoutMs = 5_000 });
@@ -67,7 +67,8 @@ internal static class RegisterNode
         app.MapReplicatedState();
         app.MapPost("/members/{member}", (string member, IClusterAdmin admin) => AnswerAsync(admin.AddMemberAsync(member)));
         app.MapDelete("/members/{member}", (string member, IClusterAdmin admin) => AnswerAsync(admin.RemoveMemberAsync(member)));
-        app.MapPost("/leader/{member}", (string member, IClusterAdmin admin) => AnswerAsync(admin.TransferLeadershipAsync(member)));
+        app.MapPost(
+            "/leader/{member}", (string member, IClusterAdmin admin) => AnswerAsync(admin.TransferLeadershipAsync(member, "registers")));
         return app;
     }
 
