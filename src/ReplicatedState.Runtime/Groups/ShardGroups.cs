@@ -36,10 +36,11 @@ internal sealed partial class ShardGroups(
         foreach (GroupReplica group in _touched)
             group.Parts.Core.Clock = now;
         HandleAll(mails, now);
-        if (isActorThread)
-            TickIfDue(now.MonotonicMs);
+        bool hasTicked = isActorThread && TryTick(now.MonotonicMs);
         foreach (GroupReplica group in _touched)
             group.Advance();
+        if (hasTicked)
+            services.Commits.OnTick(now.MonotonicMs);
         AdvanceWhileRoomLasts(now.MonotonicMs);
         Flush(now.MonotonicMs);
         bool more = false;
@@ -93,10 +94,10 @@ internal sealed partial class ShardGroups(
         }
     }
 
-    private void TickIfDue(long nowMs)
+    private bool TryTick(long nowMs)
     {
         if (!_timer.TryTick(nowMs, out bool sendsHeartbeats, out bool includesQuiescent))
-            return;
+            return false;
         shard.Clock.OnTick(nowMs);
         _areAllQuiescent = true; // until the end of the turn has seen those that tick
         foreach (GroupReplica group in _groups)
@@ -111,9 +112,9 @@ internal sealed partial class ShardGroups(
         }
 
         shard.Workers.OnTick(nowMs, areCommandsQueued: services.Admission.QueuedBytes > 0);
-        services.Commits.OnTick(nowMs);
         if (_handOverUntilMs != long.MaxValue)
             HandOver(nowMs);
+        return true;
     }
 
     /// <summary>

@@ -121,6 +121,7 @@ public sealed class SharedCommitLimitTests
         var place = new CommitTurns.Place(default, parts.Shards.All[0]);
         turns.OnCommitted(place, turns.OnAppended(place, bytes, nowMs: 0), bytes, leftBytes: 0, nowMs: 1000);
         turns.AddLag(new Consensus.RaftId(1), lagMs: 60_000, speed: 1);
+        turns.OnTick(nowMs: 4500);
         turns.OnTick(nowMs: 5000);
         turns.OnAppended(place, bytes, nowMs: 5000);
         turns.Release(place);
@@ -130,6 +131,22 @@ public sealed class SharedCommitLimitTests
         turns.Next(place.Shard, nowMs: 7000)!.HasTurn = true;
 
         Assert.NotEqual(0, turns.RoomFor(place, 0, bytes, nowMs: 5000));
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(3 << 19, false)]
+    public void A_group_passes_one_of_another_shard_only_if_there_is_room_for_both(int uncommittedBytes, bool passes)
+    {
+        NodeParts parts = Start(1, shards: 2).Leader.Running!.RunningParts;
+        var turns = new CommitTurns(parts.Node);
+        CommitTurns.Place first = new(default, parts.Shards.All[0]), second = new(default, parts.Shards.All[1]);
+        turns.OnAppended(first, uncommittedBytes, nowMs: 0);
+        turns.Join(first);
+        turns.Join(second);
+
+        Assert.Equal(passes ? second : null, turns.Next(second.Shard, nowMs: 0));
+        Assert.Same(first, turns.Next(first.Shard, nowMs: 0));
     }
 
     [Fact]

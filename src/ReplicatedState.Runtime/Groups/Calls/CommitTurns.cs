@@ -6,7 +6,8 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Limits the uncommitted bytes of all groups that a node leads. At the limit, they take turns. Any shard.</summary>
 /// <remarks>
 /// The groups share disks and links. Each has a least limit of its own, and may append one command of any size, which adds up. Limits of
-/// single shards would add up too, and none of them would know the capacity. Only changes take the lock: a stale estimate does no harm.
+/// single shards would add up too, and none of them would know the capacity. Only changes take the lock, so shards that
+/// append at the same moment can each take the same room.
 /// </remarks>
 internal sealed class CommitTurns(NodeContext node)
 {
@@ -23,6 +24,9 @@ internal sealed class CommitTurns(NodeContext node)
 
     /// <summary>When the shard of the first group in line was woken for it; null if it wasn't.</summary>
     private long? _calledAtMs;
+
+    /// <summary>Since when the headroom is due to be judged; null if it isn't.</summary>
+    private long? _dueSinceMs;
 
     /// <inheritdoc cref="CommitLimit.Bytes"/>
     public long Bytes => _limit.Bytes;
@@ -60,7 +64,7 @@ internal sealed class CommitTurns(NodeContext node)
         }
     }
 
-    /// <summary>Takes the first group out of the line if there is room. If another shard runs that group, it is woken instead.</summary>
+    /// <summary>Takes a shard's first group out of the line if there is room for it. Otherwise wakes the shard that is next.</summary>
     public Place? Next(Shard asking, long nowMs)
     {
         if (_line.Count == 0)
@@ -77,11 +81,11 @@ internal sealed class CommitTurns(NodeContext node)
                 return null;
             }
 
-            if (first.Shard == asking)
+            if (FirstWithRoom(asking) is { } own)
             {
-                _line.RemoveFirst();
-                _calledAtMs = null;
-                return first;
+                _line.Remove(own.Node);
+                _calledAtMs = own == first ? null : _calledAtMs;
+                return own;
             }
 
             _calledAtMs ??= _nowMs;
@@ -132,7 +136,7 @@ internal sealed class CommitTurns(NodeContext node)
             _headroom.Add(voter, lagMs, speed);
     }
 
-    /// <summary>Any shard has ticked.</summary>
+    /// <summary>A shard has ticked, and has counted its groups' commits.</summary>
     public void OnTick(long nowMs)
     {
         lock (_gate)
@@ -147,10 +151,25 @@ internal sealed class CommitTurns(NodeContext node)
             }
 
             // The voters are judged when all shards have had a tick in which to add their lags.
-            long beforeMs = _nowMs - (2 * node.Options.Raft.TickMs);
-            if (_headroom.IsDue(beforeMs))
-                _headroom.Judge(beforeMs);
+            if (_headroom.IsDue(_nowMs) && _nowMs - (_dueSinceMs ??= _nowMs) >= 2 * node.Options.Raft.TickMs)
+            {
+                _headroom.Judge(_nowMs);
+                _dueSinceMs = null;
+            }
         }
+    }
+
+    /// <summary>The shares of the groups ahead stay free. But a shard needn't wait for the turns of a busy one to take its own.</summary>
+    private Place? FirstWithRoom(Shard asking)
+    {
+        (long room, long share) = (RoomAt(_nowMs), _limit.BytesMax / _line.Count);
+        for (LinkedListNode<Place>? at = _line.First; at is not null && room > 0; (at, room) = (at.Next, room - share))
+        {
+            if (at.Value.Shard == asking)
+                return at.Value;
+        }
+
+        return null;
     }
 
     private void CountAtMost(Place place, long bytes)

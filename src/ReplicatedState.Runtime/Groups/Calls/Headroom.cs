@@ -46,7 +46,7 @@ internal sealed class Headroom(NodeContext node)
             _busyUntilMs = Math.Max(_busyUntilMs, nowMs) + (workMs / Share);
     }
 
-    /// <summary>Whether the voters should be judged. That is so once in an election timeout, in the same tick for all headrooms.</summary>
+    /// <summary>Whether the voters should be judged. That is so once in an election timeout, for all headrooms together.</summary>
     public bool IsDue(long nowMs) => PeriodAt(nowMs) != _period;
 
     /// <summary>Counts a voter's lag in one group, and the part of the capacity that its progress there has lately taken.</summary>

@@ -39,7 +39,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
         machine.OnAppended(calls * ApplyMs, core.Clock.MonotonicMs);
     }
 
-    /// <summary>Measures the voters when the headrooms are due. The node judges its own after the ticks of all groups.</summary>
+    /// <summary>Measures the voters when the headrooms are due. The node judges its own two ticks later.</summary>
     public void Look(long nowMs)
     {
         if (!machine.IsDue(nowMs))
