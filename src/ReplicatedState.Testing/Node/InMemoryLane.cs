@@ -13,6 +13,7 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
     private InMemoryTransport? _to;
     private IFrameSink? _sink;
     private long _lastArrivalUs;
+    private long _freeAtUs;
     private int _underWay;
     private long _bytesUnderWay;
     private bool _isFull;
@@ -35,15 +36,16 @@ internal sealed class InMemoryLane(InMemoryNetwork network, InMemoryTransport fr
         if (fate is FrameFate.Lost or FrameFate.Breaks)
             return true;
         byte[] copy = frame.ToArray();
-        long arrivalUs = Math.Max(_lastArrivalUs, network.NowUs + network.DrawDelayUs())
-            + (network.TransmissionUs?.Invoke(lane, frame.Length) ?? 0);
+        long earliestUs = network.NowUs + network.DrawDelayUs();
+        long freeAtUs = Math.Max(_freeAtUs, earliestUs - network.BurstUs) + (network.TransmissionUs?.Invoke(lane, frame.Length) ?? 0);
+        long arrivalUs = Math.Max(Math.Max(_lastArrivalUs, earliestUs), freeAtUs);
         if (fate == FrameFate.Late)
         {
             PlanArrival(copy, arrivalUs + LateUs);
             return true;
         }
 
-        _lastArrivalUs = arrivalUs;
+        (_lastArrivalUs, _freeAtUs) = (arrivalUs, freeAtUs);
         PlanArrival(copy, arrivalUs);
         if (fate == FrameFate.Doubled)
             PlanArrival(copy, arrivalUs);

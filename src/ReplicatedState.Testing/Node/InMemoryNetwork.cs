@@ -64,6 +64,9 @@ public sealed class InMemoryNetwork(VirtualClock clock, SeededRandom random)
     /// <summary>How many microseconds a frame of some length occupies its lane, for tests of slow links; null if none.</summary>
     internal Func<Lane, int, long>? TransmissionUs { get; set; }
 
+    /// <summary>How much unused time a slow lane saves for later frames, as a token bucket does.</summary>
+    internal long BurstUs { get; set; }
+
     /// <summary>The bytes that a lane holds. Beyond them it refuses frames until it is empty, as those of real transports do.</summary>
     internal long LaneBytesMax { get; set; } = long.MaxValue;
 

@@ -1,19 +1,15 @@
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
-using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
-using ReplicatedState.Runtime.Tests.Quiescence;
 using ReplicatedState.Testing;
+using static ReplicatedState.Runtime.Tests.Node.Harness.SlowLinks;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
 /// <summary>One node leads many instances, which together get more commands than its links carry.</summary>
 public sealed class SharedCommitLimitTests
 {
-    private const int LinkBytesPerSecond = 1_000_000;
-    private const int Seconds = 20;
-
     [Theory]
     [InlineData(32, 10_000, 1)]
     [InlineData(32, 10_000, 8)]
@@ -64,27 +60,6 @@ public sealed class SharedCommitLimitTests
         Assert.Equal(ReplyStatus.Ok, call.Status);
     }
 
-    [Theory]
-    [InlineData(8, 1, 40)]
-    [InlineData(40, 1, 40)]
-    [InlineData(40, 16, 50)]
-    public void A_voter_that_was_down_catches_up_over_a_full_link(int instances, int shards, int withinSeconds)
-    {
-        TestCluster cluster = BehindSlowLinks(instances, shards);
-        (TestNode leader, TestNode follower) = (cluster.Nodes[0], cluster.Nodes[2]);
-        follower.Kill();
-        Flood(cluster, 10_000, timeoutMs: 2000, seconds: 6);
-        follower.Start();
-
-        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.7, 0.9);
-        Flood(cluster, 10_000, timeoutMs: 2000, seconds: withinSeconds - Seconds);
-
-        Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 200);
-        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.85, 1);
-
-        static long AppliedBy(TestNode node) => node.Running!.Status.Groups.Sum(static group => (long)group.Applied);
-    }
-
     [Fact]
     public void A_shard_that_hangs_does_not_hold_up_the_line()
     {
@@ -120,7 +95,9 @@ public sealed class SharedCommitLimitTests
         var turns = new CommitTurns(parts.Node);
         var place = new CommitTurns.Place(default, parts.Shards.All[0]);
         turns.OnCommitted(place, turns.OnAppended(place, bytes, nowMs: 0), bytes, leftBytes: 0, nowMs: 1000);
-        turns.AddLag(new Consensus.RaftId(1), lagMs: 60_000, speed: 1);
+        turns.OnTick(nowMs: 2500);
+        turns.OnTick(nowMs: 3000);
+        turns.AddLag(new Consensus.RaftId(1), 60 * bytes, bytesPerMs: bytes / 1000);
         turns.OnTick(nowMs: 4500);
         turns.OnTick(nowMs: 5000);
         turns.OnAppended(place, bytes, nowMs: 5000);
@@ -223,35 +200,6 @@ public sealed class SharedCommitLimitTests
         Assert.Equal(ReplyStatus.Ok, large.Status);
     }
 
-    private static byte[] Command(char letter, int bytes) => Tally.Add(new string(letter, bytes), 1);
-
-    /// <summary>The first machine gets no flood.</summary>
-    private static string InstanceFor(TestCluster cluster, int call) => cluster.Machines[1 + (call % (cluster.Machines.Count - 1))].Name;
-
-    private static void AssertLinkWasUsed(List<Sent> sent, double least, double most) =>
-        Assert.InRange(sent.Sum(static each => each.IsOk ? each.Bytes : 0.0) / Seconds / LinkBytesPerSecond, least, most);
-
-    private static TestCluster Start(int instances, int shards = 1)
-    {
-        TestCluster cluster = IdleCluster.Start(machines: 1 + instances, configure: node => node.Options = node.Options with
-        {
-            Shards = shards,
-            Raft = SlowCommitTests.Raft with { MayCampaign = node.Name == "n1" },
-            Advanced = new() { AutoSnapshot = false },
-        });
-        cluster.RunUntil(() => cluster.Machines.All(machine => cluster.Nodes[0].Leads(machine.Name)));
-        cluster.RunFor(500);
-        return cluster;
-    }
-
-    private static TestCluster BehindSlowLinks(int instances, int shards = 1)
-    {
-        TestCluster cluster = Start(instances, shards);
-        (cluster.Network.LaneBytesMax, cluster.Network.LaneFramesMax) = (16 << 20, int.MaxValue); // as real lanes
-        cluster.Network.TransmissionUs = static (_, bytes) => bytes * 1_000_000L / LinkBytesPerSecond;
-        return cluster;
-    }
-
     /// <summary>The entries of one instance fill the limit, and reach no follower.</summary>
     private static TestCluster WithStalledInstance(int shards = 1)
     {
@@ -269,36 +217,5 @@ public sealed class SharedCommitLimitTests
         cluster.RunFor(100);
         Assert.Equal(1, cluster.Leader.Group()!.QueuedCommands);
         return call;
-    }
-
-    /// <summary>Sends four times what the slow links carry.</summary>
-    private static List<Sent> Flood(TestCluster cluster, int bytes, int timeoutMs = 30_000, int? patienceMs = null, int seconds = Seconds)
-    {
-        (TestNode leader, byte[] command, int stepMs) = (cluster.Leader, Command('a', bytes), bytes / (LinkBytesPerSecond / 1000));
-        List<Sent> sent = [];
-        for (int ms = 0; ms < seconds * 1000; ms += stepMs)
-        {
-            long deadlineMs = leader.Running!.RunningParts.Node.Clock.MonotonicMs + timeoutMs;
-            for (int i = 0; i < 4; i++)
-            {
-                string instance = InstanceFor(cluster, sent.Count);
-                sent.Add(new Sent(instance, bytes, leader.Command(command, deadlineMs, machine: instance)));
-            }
-
-            if (ms >= patienceMs)
-                sent.GetRange(4 * (ms - patienceMs.Value) / stepMs, 4).ForEach(static each => each.Cancel());
-            cluster.RunFor(stepMs);
-        }
-
-        if (patienceMs is not null)
-            sent.ForEach(static each => each.Cancel());
-        return sent;
-    }
-
-    private sealed record Sent(string Instance, int Bytes, TestCall Call)
-    {
-        public bool IsOk => Call is { IsComplete: true, Status: ReplyStatus.Ok, IsCancelled: false };
-
-        public void Cancel() => Call.IsCancelled |= !Call.IsComplete;
     }
 }

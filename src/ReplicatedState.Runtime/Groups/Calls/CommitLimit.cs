@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>The bytes that disks and links commit in a short time, learnt from the commits of one group or of a whole node.</summary>
 /// <remarks>
 /// Each commit gives a rate: the bytes committed since its batch was appended, over the time since the commit before those. A quick commit
-/// can only raise the estimate, because the load may have been too light to show more. A slow commit of many bytes replaces it.
+/// can only raise estimate and limit, because the load may have been too light to show more. A slow commit of many bytes replaces them.
 /// </remarks>
 internal sealed class CommitLimit(NodeContext node)
 {
@@ -15,7 +15,7 @@ internal sealed class CommitLimit(NodeContext node)
     /// <summary>If syncs take long whatever their size, only large batches keep up with the commands.</summary>
     private const long LeastBytes = 256 * 1024;
 
-    /// <summary>The limit exceeds the most bytes that were ever under way by this factor at most.</summary>
+    /// <summary>A commit proves at most this many times its bytes. Links and disks that were idle pass small bursts faster.</summary>
     private const int Growth = 4;
 
     /// <summary>A busy disk can take longer than half of a short election timeout, however little it writes.</summary>
@@ -25,7 +25,6 @@ internal sealed class CommitLimit(NodeContext node)
     private const long TrustMs = 30_000;
 
     private double _bytesPerMs = double.PositiveInfinity;
-    private long _provenBytes = FirstBytes;
     private long _committedBytes;
     private long _progressAtMs;
     private long _trustedUntilMs = long.MinValue;
@@ -34,7 +33,7 @@ internal sealed class CommitLimit(NodeContext node)
     public long Bytes { get; private set; }
 
     /// <summary>The limit.</summary>
-    public long BytesMax => (long)Math.Clamp(_bytesPerMs * TargetMs, LeastBytes, _provenBytes);
+    public long BytesMax { get; private set; } = FirstBytes;
 
     /// <summary>The bytes that may follow now. The last command may exceed them, so that one of any size passes.</summary>
     /// <remarks>A small rest doesn't count, because a few commands at a time would take a sync each.</remarks>
@@ -72,7 +71,8 @@ internal sealed class CommitLimit(NodeContext node)
         // A slow commit of a few bytes was a pause, which says nothing about the rate.
         bool isLimit = nowMs - start.AtMs > TargetMs && movedBytes >= LeastBytes / 2;
         _bytesPerMs = isLimit ? rate : Math.Max(_bytesPerMs, rate);
-        _provenBytes = Math.Max(_provenBytes, Growth * Math.Min(start.Bytes, movedBytes));
+        long provenBytes = (long)Math.Min(rate * TargetMs, Growth * Math.Min(start.Bytes, movedBytes));
+        BytesMax = Math.Max(provenBytes, isLimit ? LeastBytes : BytesMax);
     }
 
     /// <summary>How far the commits were when a batch was appended.</summary>

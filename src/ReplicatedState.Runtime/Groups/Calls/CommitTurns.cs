@@ -13,7 +13,7 @@ internal sealed class CommitTurns(NodeContext node)
 {
     private readonly Lock _gate = new();
     private readonly CommitLimit _limit = new(node);
-    private readonly Headroom _headroom = new(node);
+    private readonly LinkHeadroom _headroom = new(node);
     private readonly LinkedList<Place> _line = [];
 
     /// <summary>The groups whose bytes count in the limit.</summary>
@@ -24,9 +24,6 @@ internal sealed class CommitTurns(NodeContext node)
 
     /// <summary>When the shard of the first group in line was woken for it; null if it wasn't.</summary>
     private long? _calledAtMs;
-
-    /// <summary>Since when the headroom is due to be judged; null if it isn't.</summary>
-    private long? _dueSinceMs;
 
     /// <inheritdoc cref="CommitLimit.Bytes"/>
     public long Bytes => _limit.Bytes;
@@ -48,7 +45,7 @@ internal sealed class CommitTurns(NodeContext node)
         nowMs = Math.Max(nowMs, Volatile.Read(ref _nowMs));
 
         // Groups with a light load share a reserve beyond the limit, so that they don't wait for the turns of flooded ones.
-        if (ownBytes + wantedBytes <= _limit.BytesMax / 8 / (_busy.Count + 1) && !place.IsInLine && HeadroomAt(nowMs) > 0)
+        if (ownBytes + wantedBytes <= _limit.BytesMax / 8 / (_busy.Count + 1) && !place.IsInLine && _headroom.RoomAt(nowMs) > 0)
             return wantedBytes;
         int waiting = _line.Count;
         return waiting == 0 || place.HasTurn ? Math.Min(RoomAt(nowMs), _limit.BytesMax / (waiting + 1)) : 0;
@@ -101,7 +98,7 @@ internal sealed class CommitTurns(NodeContext node)
         lock (_gate)
         {
             _nowMs = Math.Max(_nowMs, nowMs);
-            _headroom.OnAppended(_limit.MsFor(bytes, _nowMs), _nowMs);
+            _headroom.OnAppended(bytes, _nowMs);
             CommitLimit.Start start = _limit.OnAppended(bytes, _nowMs);
             if (_busy.Add(place))
                 place.OverdueAtMs = _nowMs + _limit.OverdueMs;
@@ -129,11 +126,11 @@ internal sealed class CommitTurns(NodeContext node)
             CountAtMost(place, 0);
     }
 
-    /// <inheritdoc cref="Headroom.Add"/>
-    public void AddLag(RaftId voter, double lagMs, double speed)
+    /// <inheritdoc cref="LinkHeadroom.Add"/>
+    public void AddLag(RaftId voter, double bytes, double bytesPerMs)
     {
         lock (_gate)
-            _headroom.Add(voter, lagMs, speed);
+            _headroom.Add(voter, bytes, bytesPerMs);
     }
 
     /// <summary>A shard has ticked, and has counted its groups' commits.</summary>
@@ -150,12 +147,7 @@ internal sealed class CommitTurns(NodeContext node)
                     CountAtMost(place, 0);
             }
 
-            // The voters are judged when all shards have had a tick in which to add their lags.
-            if (_headroom.IsDue(_nowMs) && _nowMs - (_dueSinceMs ??= _nowMs) >= 2 * node.Options.Raft.TickMs)
-            {
-                _headroom.Judge(_nowMs);
-                _dueSinceMs = null;
-            }
+            _headroom.OnTick(_limit.MsFor(1, _nowMs), _nowMs);
         }
     }
 
@@ -190,9 +182,7 @@ internal sealed class CommitTurns(NodeContext node)
             _line.Remove(place.Node);
     }
 
-    private long RoomAt(long nowMs) => Math.Min(_limit.Room, HeadroomAt(nowMs));
-
-    private long HeadroomAt(long nowMs) => _headroom.RoomFor(_limit.MsFor(1, nowMs), nowMs);
+    private long RoomAt(long nowMs) => Math.Min(_limit.Room, _headroom.RoomAt(nowMs));
 
     /// <summary>Stands for one group.</summary>
     internal sealed class Place(GroupId group, Shard shard)

@@ -22,10 +22,16 @@ internal sealed class Headroom(NodeContext node)
     private double _busyUntilMs;
 
     /// <summary>Whether a voter lags that is about as fast as the others.</summary>
-    public bool IsKept { get; private set; }
+    public bool IsKept => VoterSpeed < double.PositiveInfinity;
+
+    /// <summary>The speed of the slowest such voter, as a part of the capacity; infinite if there is none.</summary>
+    public double VoterSpeed { get; private set; } = double.PositiveInfinity;
 
     /// <summary>Every second heartbeat brings a claim, so a voter that keeps up can seem to lag by three.</summary>
-    private long LagMsMax => Math.Max(node.Options.Raft.ElectionTimeoutMinMs, 5L * node.Options.Raft.HeartbeatIntervalMs);
+    /// <remarks>A voter that is left just below the limit would exceed it again and again.</remarks>
+    private long LagMsMax => IsKept
+        ? Math.Max(node.Options.Raft.ElectionTimeoutMinMs / 2, 4L * node.Options.Raft.HeartbeatIntervalMs)
+        : Math.Max(node.Options.Raft.ElectionTimeoutMinMs, 5L * node.Options.Raft.HeartbeatIntervalMs);
 
     /// <summary>How many units of work may follow now, if each takes so long.</summary>
     public long RoomFor(double unitMs, long nowMs)
@@ -61,9 +67,14 @@ internal sealed class Headroom(NodeContext node)
     {
         if (!IsKept)
             _busyUntilMs = 0;
-        (_period, IsKept) = (PeriodAt(nowMs), false);
+        double slowest = double.PositiveInfinity;
         foreach ((double lagMs, double speed) in _voters.Values)
-            IsKept |= lagMs > LagMsMax && speed >= VoterSpeedMin;
+        {
+            if (lagMs > LagMsMax && speed >= VoterSpeedMin)
+                slowest = Math.Min(slowest, speed);
+        }
+
+        (_period, VoterSpeed) = (PeriodAt(nowMs), slowest);
         _voters.Clear();
     }
 

@@ -48,7 +48,6 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
             _entryBytes = _appended.Bytes / _appended.Calls;
         if (core.Role != RaftRole.Leader)
             _members.Clear();
-        double commitMs = commits.MsFor(_entryBytes, nowMs);
         double applyMs = _applyMsMin = MsUnderFullLoad();
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
@@ -64,7 +63,7 @@ internal sealed class VoterLag(RaftCore core, ApplyLoop apply, ApplyWorkers work
             double voterMs = Math.Min(applyMs, 1 / entriesPerMs);
             _applyMsMin = Math.Min(_applyMsMin, voterMs);
             machine.Add(voter, lag * voterMs, entriesPerMs * applyMs);
-            commits.AddLag(voter, lag * commitMs, entriesPerMs * commitMs);
+            commits.AddLag(voter, lag * _entryBytes, entriesPerMs * _entryBytes);
         }
 
         (_lookedAtMs, _appended) = (nowMs, default);
