@@ -60,6 +60,24 @@ public sealed class SharedCommitLimitTests
         Assert.Equal(ReplyStatus.Ok, call.Status);
     }
 
+    [Theory]
+    [InlineData(32, 10_000)]
+    [InlineData(2, 600_000)]
+    public void The_flooded_instances_of_one_shard_do_not_starve_an_instance_of_another(int instances, int bytes)
+    {
+        TestCluster cluster = BehindSlowLinks(instances, shards: 2);
+        Shard calm = ShardOf(TestCluster.Machine);
+        string[] flooded = [.. cluster.Machines.Select(static machine => machine.Name).Where(name => ShardOf(name) != calm)];
+        Flood(cluster, bytes, seconds: 10, instances: flooded);
+
+        TestCall call = cluster.Leader.Command(Command('b', 100_000), machine: TestCluster.Machine);
+        cluster.RunUntil(() => call.IsComplete, withinMs: 2500);
+
+        Assert.Equal(ReplyStatus.Ok, call.Status);
+
+        Shard ShardOf(string name) => cluster.Leader.Running!.RunningParts.Groups.Find(name)!.Shard;
+    }
+
     [Fact]
     public void A_shard_that_hangs_does_not_hold_up_the_line()
     {

@@ -25,6 +25,8 @@ internal sealed class CommitTurns(NodeContext node)
     /// <summary>When the shard of the first group in line was woken for it; null if it wasn't.</summary>
     private long? _calledAtMs;
 
+    private long _tickets;
+
     /// <inheritdoc cref="CommitLimit.Bytes"/>
     public long Bytes => _limit.Bytes;
 
@@ -56,8 +58,10 @@ internal sealed class CommitTurns(NodeContext node)
     {
         lock (_gate)
         {
-            if (!place.IsInLine)
-                _line.AddLast(place.Node);
+            if (place.IsInLine)
+                return;
+            place.Ticket = ++_tickets;
+            _line.AddLast(place.Node);
         }
     }
 
@@ -151,11 +155,13 @@ internal sealed class CommitTurns(NodeContext node)
         }
     }
 
-    /// <summary>The shares of the groups ahead stay free. But a shard needn't wait for the turns of a busy one to take its own.</summary>
+    /// <summary>A shard needn't wait for the turns of a busy one to take its own, if the room suffices for the groups ahead too.</summary>
+    /// <remarks>A turn can take more than its share, so the groups pass the first one for one round at most.</remarks>
     private Place? FirstWithRoom(Shard asking)
     {
         (long room, long share) = (RoomAt(_nowMs), _limit.BytesMax / _line.Count);
-        for (LinkedListNode<Place>? at = _line.First; at is not null && room > 0; (at, room) = (at.Next, room - share))
+        long roundEnd = _line.First!.Value.Ticket + _line.Count;
+        for (LinkedListNode<Place>? at = _line.First; at?.Value.Ticket < roundEnd && room > 0; (at, room) = (at.Next, room - share))
         {
             if (at.Value.Shard == asking)
                 return at.Value;
@@ -194,6 +200,9 @@ internal sealed class CommitTurns(NodeContext node)
         public LinkedListNode<Place> Node => field ??= new(this);
 
         public bool IsInLine => Node.List is not null;
+
+        /// <summary>How many places had joined the line with this one.</summary>
+        public long Ticket { get; set; }
 
         /// <summary>The part of the group's uncommitted bytes that counts in the limit: the newest.</summary>
         public long Bytes { get; set; }
