@@ -71,8 +71,8 @@ internal sealed class CommitLimit(NodeContext node)
         // A slow commit of a few bytes was a pause, which says nothing about the rate.
         bool isLimit = nowMs - start.AtMs > TargetMs && movedBytes >= LeastBytes / 2;
         _bytesPerMs = isLimit ? rate : Math.Max(_bytesPerMs, rate);
-        long provenBytes = (long)Math.Min(rate * TargetMs, Growth * Math.Min(start.Bytes, movedBytes));
-        BytesMax = Math.Max(provenBytes, isLimit ? LeastBytes : BytesMax);
+        long provenBytes = Math.Max(BytesMax, Growth * Math.Min(start.Bytes, movedBytes));
+        BytesMax = (long)Math.Clamp(rate * TargetMs, isLimit ? LeastBytes : BytesMax, provenBytes);
     }
 
     /// <summary>How far the commits were when a batch was appended.</summary>

@@ -38,13 +38,22 @@ internal sealed class LinkHeadroom(NodeContext node)
     /// <param name="nowMs">The time.</param>
     public void OnTick(double commitByteMs, long nowMs)
     {
+        // A pause makes the commits seem slower than they can be.
+        if (!IsKept)
+            _fullLoadByteMs = Math.Min(_fullLoadByteMs, commitByteMs);
         if (!_headroom.IsDue(nowMs) || nowMs - (_dueSinceMs ??= nowMs) < 2 * node.Options.Raft.TickMs)
             return;
         _dueSinceMs = null;
         _headroom.Judge(nowMs);
-        _voterByteMs = _fullLoadByteMs / _headroom.VoterSpeed;
+        if (!IsKept)
+        {
+            _fullLoadByteMs = _voterByteMs = commitByteMs;
+            return;
+        }
 
-        // A voter that is only delayed follows the leader's pace. Measured by its best speed, it soon counts as too slow.
-        _fullLoadByteMs = IsKept ? Math.Min(_fullLoadByteMs, _voterByteMs) : commitByteMs;
+        // A voter that is only delayed follows the leader's pace down. Measured by its best speed, it soon counts as too slow.
+        // That speed has to last for two periods, because a snapshot makes a voter seem fast once.
+        double voterByteMs = _fullLoadByteMs / _headroom.VoterSpeed;
+        (_fullLoadByteMs, _voterByteMs) = (Math.Min(_fullLoadByteMs, Math.Max(voterByteMs, _voterByteMs)), voterByteMs);
     }
 }
