@@ -53,22 +53,25 @@ internal static class NodeSocket
                 attempts.Remove(attempt);
                 if (attempt.IsCompletedSuccessfully)
                     return await attempt.ConfigureAwait(false);
+                Exception? failure = attempt.Exception?.InnerException; // an unread one would be reported as unobserved
                 cancellation.ThrowIfCancellationRequested();
-                refusal ??= attempt.Exception!.InnerException;
+                refusal ??= failure;
             }
         }
         finally
         {
             await others.CancelAsync().ConfigureAwait(false);
             foreach (Task<Socket> attempt in attempts)
-                _ = attempt.ContinueWith(
-                    static late => late.Result.Dispose(),
-                    CancellationToken.None,
-                    TaskContinuationOptions.OnlyOnRanToCompletion,
-                    TaskScheduler.Default);
+                _ = attempt.ContinueWith(Discard, CancellationToken.None, TaskContinuationOptions.NotOnCanceled, TaskScheduler.Default);
         }
 
         throw refusal!;
+    }
+
+    private static void Discard(Task<Socket> late)
+    {
+        if (late.Exception is null)
+            late.Result.Dispose();
     }
 
     private static async Task<Socket> OpenAsync(IPEndPoint address, CancellationToken cancellation)

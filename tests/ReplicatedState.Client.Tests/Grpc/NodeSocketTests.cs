@@ -36,6 +36,29 @@ public sealed class NodeSocketTests : IDisposable
     }
 
     [Fact]
+    public async Task Refusals_of_further_addresses_are_not_reported_as_unobserved()
+    {
+        int unobserved = 0;
+        TaskScheduler.UnobservedTaskException += Count;
+        try
+        {
+            for (int dial = 0; dial < 10; dial++)
+                await Assert.ThrowsAsync<SocketException>(() => NodeSocket.ConnectAsync([Refusing(), Refusing()], _limit.Token));
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+        }
+        finally
+        {
+            TaskScheduler.UnobservedTaskException -= Count;
+        }
+
+        Assert.Equal(0, unobserved);
+
+        void Count(object? sender, UnobservedTaskExceptionEventArgs e) =>
+            unobserved += e.Exception.ToString().Contains("NodeSocket.OpenAsync", StringComparison.Ordinal) ? 1 : 0;
+    }
+
+    [Fact]
     public async Task The_timeout_ends_all_attempts()
     {
         using var time = new CancellationTokenSource(TimeSpan.FromMilliseconds(300));
