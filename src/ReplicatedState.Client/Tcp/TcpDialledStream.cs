@@ -66,18 +66,25 @@ internal sealed class TcpDialledStream(Stream connection, NodeConnector connecto
     protected override void Abort() => connection.Dispose();
 
     /// <summary>The application's options serve all nodes, so each connection names its host in a copy.</summary>
-    private static SslClientAuthenticationOptions ForHost(SslClientAuthenticationOptions options, string host) => new()
+    internal static SslClientAuthenticationOptions ForHost(SslClientAuthenticationOptions options, string host)
     {
-        TargetHost = host,
-        AllowRenegotiation = options.AllowRenegotiation,
-        AllowTlsResume = options.AllowTlsResume,
-        CertificateChainPolicy = options.CertificateChainPolicy,
-        CertificateRevocationCheckMode = options.CertificateRevocationCheckMode,
-        CipherSuitesPolicy = options.CipherSuitesPolicy,
-        ClientCertificateContext = options.ClientCertificateContext,
-        ClientCertificates = options.ClientCertificates,
-        EnabledSslProtocols = options.EnabledSslProtocols,
-        LocalCertificateSelectionCallback = options.LocalCertificateSelectionCallback,
-        RemoteCertificateValidationCallback = options.RemoteCertificateValidationCallback,
-    };
+        var copy = new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            AllowRenegotiation = options.AllowRenegotiation,
+            AllowTlsResume = options.AllowTlsResume,
+            CertificateChainPolicy = options.CertificateChainPolicy,
+            CertificateRevocationCheckMode = options.CertificateRevocationCheckMode,
+            CipherSuitesPolicy = options.CipherSuitesPolicy,
+            ClientCertificateContext = options.ClientCertificateContext,
+            ClientCertificates = options.ClientCertificates,
+            EnabledSslProtocols = options.EnabledSslProtocols,
+            EncryptionPolicy = options.EncryptionPolicy,
+            LocalCertificateSelectionCallback = options.LocalCertificateSelectionCallback,
+            RemoteCertificateValidationCallback = options.RemoteCertificateValidationCallback,
+        };
+        if (OperatingSystem.IsLinux() || OperatingSystem.IsWindows())
+            (copy.AllowRsaPssPadding, copy.AllowRsaPkcs1Padding) = (options.AllowRsaPssPadding, options.AllowRsaPkcs1Padding);
+        return copy;
+    }
 }
