@@ -29,12 +29,15 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// <summary>The socket below the pipes, if there is one.</summary>
     protected virtual Socket? Socket => null;
 
+    /// <summary>At most a second, whatever the settings: the other end may expect signs of life more often than this one.</summary>
+    private TimeSpan CheckInterval =>
+        TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, settings.KeepAlive?.Interval.Ticks ?? long.MaxValue));
+
     /// <summary>Waits for the other end's headers, and starts the pings.</summary>
     public async Task ReadHeadersAsync(CancellationToken cancellation)
     {
         await ReadFrameAsync(TcpFrameKind.Headers, receiver: null, toEnd: false, cancellation).ConfigureAwait(false);
-        if (settings.KeepAlive is { Interval: var interval })
-            _keepAlive = SharedTimer.Subscribe(settings.Time, interval, Check);
+        _keepAlive = SharedTimer.Subscribe(settings.Time, CheckInterval, Check);
     }
 
     public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) =>
@@ -207,27 +210,36 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// </summary>
     private void Check()
     {
-        (TimeSpan interval, TimeSpan timeout) = settings.KeepAlive!.Value;
-
         // A starved thread pool collects the timer's callbacks and runs them in a row. They count as one.
         long now = settings.Time.GetTimestamp();
-        if (settings.Time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < interval / 2)
+        if (settings.Time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < CheckInterval / 2)
             return;
-        int silentIntervals = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
-        bool isOverdue = interval * (silentIntervals - 1) >= timeout;
-        if (isOverdue && HasUnreadBytes())
+        int silentChecks = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
+        bool hasWritten = Interlocked.Exchange(ref _hasWritten, false);
+        if (silentChecks > 0)
+            OnSilence(silentChecks);
+        else if (!hasWritten)
+            _ = SignalAsync(TcpFrameKind.Ping);
+    }
+
+    private void OnSilence(int checks)
+    {
+        if (settings.KeepAlive is not var (interval, timeout))
+            return;
+        TimeSpan sinceFirstPing = CheckInterval * (checks - Math.Ceiling(interval / CheckInterval));
+        if (sinceFirstPing >= timeout && HasUnreadBytes())
         {
             Volatile.Write(ref _silentChecks, 0);
             _ = SignalAsync(TcpFrameKind.Ping);
         }
-        else if (isOverdue)
+        else if (sinceFirstPing >= timeout)
         {
             _hasTimedOut = true;
             Abort();
         }
-        else if (!Interlocked.Exchange(ref _hasWritten, false) || silentIntervals > 0)
+        else if (sinceFirstPing >= TimeSpan.Zero)
         {
-            _ = SignalAsync(TcpFrameKind.Ping, wantsAnswer: silentIntervals > 0);
+            _ = SignalAsync(TcpFrameKind.Ping, wantsAnswer: true);
         }
     }
 
