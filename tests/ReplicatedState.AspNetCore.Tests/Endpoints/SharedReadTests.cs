@@ -65,7 +65,7 @@ public sealed class SharedReadTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Queries_of_the_typed_client_allocate_nothing_in_any_culture()
+    public async Task Queries_of_the_typed_client_allocate_at_most_8_bytes_on_average_in_any_culture()
     {
         const int Queries = 200;
         long least = long.MaxValue;

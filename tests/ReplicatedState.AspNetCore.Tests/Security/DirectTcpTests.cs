@@ -11,6 +11,28 @@ namespace ReplicatedState.AspNetCore.Tests.Security;
 /// <summary>A dialler that begins with TCP, and so never passes the check of its gRPC stream.</summary>
 public sealed class DirectTcpTests
 {
+    [Fact]
+    public async Task A_client_with_a_certificate_is_accepted()
+    {
+        using var authority = new TestAuthority();
+        await using SecureCluster cluster = await SecureCluster.StartAsync(
+            1,
+            (name, consensus) => (consensus.Security.EnableMtls, consensus.Security.CertFile, consensus.Security.CaFile) =
+                (true, authority.Issue("n1.pem", [name]), authority.CaFile),
+            transport: "tcp");
+        var options = new ReplicatedStateClientOptions
+        {
+            Security = { CertFile = authority.Issue("billing.pem", ["billing"]), CaFile = authority.CaFile },
+        };
+
+        using IDialledStream stream =
+            await TcpDialledStream.OpenAsync(cluster.PeerAddress(0), options.Connections, ClientProtocol.Call, [], greeting: null, default);
+        await stream.CompleteAsync();
+
+        await StreamDrain.RunAsync(stream, default);
+        Assert.False(stream.IsBeingRefused);
+    }
+
     [Theory]
     [InlineData(true, false, "requires the cluster's token")]
     [InlineData(false, false, "has no credentials")]

@@ -29,6 +29,7 @@ internal sealed class SecureCluster : IAsyncDisposable
     }
 
     private readonly RecordedWarnings _log = new();
+    private readonly RecordedWarnings _details = new(LogLevel.Information);
 
     /// <summary>What the nodes have logged from warning level on.</summary>
     public IReadOnlyCollection<string> Warnings => _log.Messages;
@@ -43,6 +44,8 @@ internal sealed class SecureCluster : IAsyncDisposable
             await cluster.StartAsync(i, configure);
         if (formsCluster)
             await cluster.ReadyAsync();
+        if (formsCluster && nodes > 1 && transport == "tcp")
+            await cluster.UsesTcpAsync();
         return cluster;
     }
 
@@ -64,7 +67,7 @@ internal sealed class SecureCluster : IAsyncDisposable
     public async Task StartAsync(int node, Action<string, ConsensusOptions> configure)
     {
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders().AddProvider(_log);
+        builder.Logging.ClearProviders().AddProvider(_log).AddProvider(_details);
         builder.AddReplicatedState(consensus =>
         {
             consensus.NodeId = _names[node];
@@ -131,4 +134,10 @@ internal sealed class SecureCluster : IAsyncDisposable
 
         Directory.Delete(_directory, recursive: true);
     }
+
+    /// <summary>Lanes fall back to gRPC if TCP fails, so a cluster that works doesn't show that TCP does.</summary>
+    private Task UsesTcpAsync() => Eventually.HoldsAsync(
+        "a lane over TCP",
+        () => Task.FromResult(_details.Messages.Any(static line => line.EndsWith("is up (TCP).", StringComparison.Ordinal))),
+        () => string.Join(Environment.NewLine, Warnings));
 }

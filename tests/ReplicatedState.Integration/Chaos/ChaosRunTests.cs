@@ -66,6 +66,10 @@ public sealed partial class ChaosRunTests
             Assert.Equal(lines.Length.ToString(System.Globalization.CultureInfo.InvariantCulture), last.Groups["count"].Value);
             Assert.All(operations, operation => Assert.Contains(lines, line => Has(line, operation)));
             output = run.Output;
+
+            // Lanes fall back to gRPC if TCP fails.
+            string[] logs = Directory.GetFiles(Path.Combine(directory, "data"), "*.log");
+            Assert.Contains(logs.SelectMany(File.ReadLines), static line => line.EndsWith("is up (TCP).", StringComparison.Ordinal));
         }
 
         Directory.Delete(directory, recursive: true);
