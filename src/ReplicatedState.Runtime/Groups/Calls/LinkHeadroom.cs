@@ -12,9 +12,10 @@ internal sealed class LinkHeadroom(NodeContext node)
 {
     private readonly Headroom _headroom = new(node);
 
-    /// <summary>The time of a byte before the headroom was kept, or the least time for the voter since then.</summary>
+    /// <summary>The capacity that voters are judged by: the time of a byte under the full load, or the voter's best since then.</summary>
     private double _fullLoadByteMs;
 
+    /// <summary>The time of a byte for the slowest voter that lags, in the last period.</summary>
     private double _voterByteMs;
 
     /// <summary>Since when the voters are due to be judged; null if they aren't.</summary>
@@ -54,6 +55,8 @@ internal sealed class LinkHeadroom(NodeContext node)
         // A voter that is only delayed follows the leader's pace down. Measured by its best speed, it soon counts as too slow.
         // That speed has to last for two periods, because a snapshot makes a voter seem fast once.
         double voterByteMs = _fullLoadByteMs / _headroom.VoterSpeed;
-        (_fullLoadByteMs, _voterByteMs) = (Math.Min(_fullLoadByteMs, Math.Max(voterByteMs, _voterByteMs)), voterByteMs);
+        double lastingByteMs = Math.Max(voterByteMs, _voterByteMs);
+        _fullLoadByteMs = Math.Min(_fullLoadByteMs, lastingByteMs);
+        _voterByteMs = voterByteMs;
     }
 }
