@@ -107,6 +107,26 @@ public sealed class PingTests
     }
 
     [Fact]
+    public async Task Two_ends_without_keep_alive_do_not_keep_each_other_pinging()
+    {
+        var time = new FakeTimeProvider();
+        Pipe there = new(Inline), back = new(Inline);
+        var options = new ReplicatedStateClientOptions { KeepAlive = false, TimeProvider = time };
+        using PipeEnd near = new(back, there, options), far = new(there, back, options);
+        foreach ((PipeEnd end, Pipe input) in new[] { (near, back), (far, there) })
+        {
+            await input.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
+            await end.ReadHeadersAsync(default);
+            _ = StreamDrain.RunAsync(end, default);
+        }
+
+        for (int second = 0; second < 30; second++)
+            time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.InRange(near.Flushes + far.Flushes, 1, 4);
+    }
+
+    [Fact]
     public async Task An_end_that_always_writes_still_pings_one_that_only_answers()
     {
         var time = new FakeTimeProvider();
@@ -186,7 +206,7 @@ public sealed class PingTests
     public async Task A_ping_after_the_last_call_is_answered_while_its_reply_is_due()
     {
         var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
-        await using NodeHost host = await NodeHost.StartAsync(node, static options => options.KeepAlive = false, isTcp: true);
+        await using NodeHost host = await NodeHost.StartAsync(node, time: new FakeTimeProvider(), isTcp: true);
         using var client = new TcpClient("127.0.0.1", host.Port);
         await client.GetStream().WriteAsync(LastCall());
         PipeReader input = PipeReader.Create(client.GetStream());
@@ -268,19 +288,5 @@ public sealed class PingTests
             .. Encode(TcpFrameKind.Message, Google.Protobuf.MessageExtensions.ToByteArray(calls)),
             .. Encode(TcpFrameKind.End, TcpProtocol.Encode(global::Grpc.Core.Status.DefaultSuccess).Bytes.ToArray()),
         ];
-    }
-
-    private sealed class PipeEnd(Pipe input, Pipe output, ReplicatedStateClientOptions options, Socket? socket = null)
-        : TcpMessageStream(input.Reader, output.Writer, options.Connections)
-    {
-        public bool IsAborted { get; private set; }
-
-        protected override Socket? Socket => socket;
-
-        protected override void Abort()
-        {
-            IsAborted = true;
-            input.Writer.Complete();
-        }
     }
 }
