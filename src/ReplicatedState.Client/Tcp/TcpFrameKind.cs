@@ -12,7 +12,9 @@ internal enum TcpFrameKind : byte
     /// <summary>No message follows. Holds a gRPC status code in one byte, and its text.</summary>
     End = 3,
 
+    /// <summary>Asks for a sign of life.</summary>
     Ping = 4,
 
+    /// <summary>A sign of life, asked for or not.</summary>
     Pong = 5,
 }

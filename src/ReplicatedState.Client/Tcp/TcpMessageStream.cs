@@ -17,6 +17,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     private long _checkedAt;
     private int _silentChecks;
     private bool _hasWritten;
+    private bool _hasReceived;
     private bool _isPingWaiting;
     private volatile bool _isReading;
     private volatile bool _hasTimedOut;
@@ -99,7 +100,10 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
 
             _isReading = false;
             Volatile.Write(ref _silentChecks, 0);
-            if (Handle(read, expected, receiver) == expected && !toEnd)
+            TcpFrameKind? kind = Handle(read, expected, receiver);
+            if (kind is null or TcpFrameKind.Message)
+                Volatile.Write(ref _hasReceived, true);
+            if (kind == expected && !toEnd)
                 return true;
         }
 
@@ -149,7 +153,8 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     {
         try
         {
-            Volatile.Write(ref _hasWritten, true);
+            if (body is not null)
+                Volatile.Write(ref _hasWritten, true);
             if ((await SendAsync(kind, body, cancellation).ConfigureAwait(false)).IsCompleted)
                 throw Closed();
         }
@@ -206,7 +211,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
 
     /// <summary>
     /// Silence is counted in checks during a read, so a pause of this process doesn't count against the other end. An end that only
-    /// receives pings too: the other's own ping may wait behind a long message.
+    /// receives messages, or doesn't read, sends a pong unasked: the other's ping may wait behind a long message.
     /// </summary>
     private void Check()
     {
@@ -216,10 +221,11 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
             return;
         int silentChecks = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
         bool hasWritten = Interlocked.Exchange(ref _hasWritten, false);
+        bool mayMissPings = Interlocked.Exchange(ref _hasReceived, false) || !_isReading;
         if (silentChecks > 0)
             OnSilence(silentChecks);
-        else if (!hasWritten)
-            _ = SignalAsync(TcpFrameKind.Ping);
+        else if (mayMissPings && !hasWritten)
+            _ = SignalAsync(TcpFrameKind.Pong);
     }
 
     private void OnSilence(int checks)

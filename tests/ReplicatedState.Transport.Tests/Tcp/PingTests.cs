@@ -90,7 +90,7 @@ public sealed class PingTests
         foreach (byte[] part in Encode(TcpFrameKind.Message, new byte[91]).Chunk(10))
         {
             await back.Writer.WriteAsync(part);
-            Assert.True(WritesWithin(seconds: 2));
+            Assert.True(WritesWithin(seconds: 1));
         }
 
         Assert.False(WritesWithin(seconds: 30));
@@ -106,24 +106,44 @@ public sealed class PingTests
         }
     }
 
-    [Fact]
-    public async Task Two_ends_without_keep_alive_do_not_keep_each_other_pinging()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task Two_ends_without_keep_alive_fall_silent_after_a_message_whatever_the_delay_of_the_link(int delaySeconds)
     {
         var time = new FakeTimeProvider();
-        Pipe there = new(Inline), back = new(Inline);
+        Pipe nearIn = new(Inline), nearOut = new(Inline), farIn = new(Inline), farOut = new(Inline);
         var options = new ReplicatedStateClientOptions { KeepAlive = false, TimeProvider = time };
-        using PipeEnd near = new(back, there, options), far = new(there, back, options);
-        foreach ((PipeEnd end, Pipe input) in new[] { (near, back), (far, there) })
+        using PipeEnd near = new(nearIn, nearOut, options), far = new(farIn, farOut, options);
+        foreach ((PipeEnd end, Pipe input) in new[] { (near, nearIn), (far, farIn) })
         {
             await input.Writer.WriteAsync(Encode(TcpFrameKind.Headers, []));
             await end.ReadHeadersAsync(default);
             _ = StreamDrain.RunAsync(end, default);
+            await input.Writer.WriteAsync(Encode(TcpFrameKind.Message, []));
         }
 
+        var link = new Queue<(byte[] There, byte[] Back)>(Enumerable.Repeat<(byte[], byte[])>(([], []), delaySeconds));
         for (int second = 0; second < 30; second++)
+        {
             time.Advance(TimeSpan.FromSeconds(1));
+            link.Enqueue((Sent(nearOut), Sent(farOut)));
+            (byte[] there, byte[] back) = link.Dequeue();
+            await farIn.Writer.WriteAsync(there);
+            await nearIn.Writer.WriteAsync(back);
+        }
 
-        Assert.InRange(near.Flushes + far.Flushes, 1, 4);
+        Assert.Equal((1, 1), (near.Flushes, far.Flushes));
+
+        static byte[] Sent(Pipe output)
+        {
+            if (!output.Reader.TryRead(out ReadResult read))
+                return [];
+            byte[] bytes = read.Buffer.ToArray();
+            output.Reader.AdvanceTo(read.Buffer.End);
+            return bytes;
+        }
     }
 
     [Fact]
