@@ -1,7 +1,6 @@
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.Client.Grpc;
-using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Transport.Grpc;
@@ -35,18 +34,18 @@ internal sealed class GrpcAcceptedStream(
             MethodType.DuplexStreaming, name.Service, name.Method, Delivery, MessageMarshallers.Outgoing),
         (DuplexStreamingServerMethod<GrpcAcceptedStream, IOutgoingMessage>?)null);
 
-    /// <summary>Runs a handler on this stream, or asks the dialler to come again over TCP.</summary>
+    /// <summary>Runs a handler on this stream, or asks the dialler to come again over the announced transport.</summary>
     public async Task ServeAsync(GrpcTransport transport, Func<IAcceptedStream, CancellationToken, Task> handler)
     {
         Current.Value = this;
-        if (!transport.Options.AnnouncesTcp || !TcpProtocol.HasUpgrade(Headers))
+        if (transport.Options.Announced is not { } upgrade || !upgrade.IsIn(Headers))
         {
             await handler(this, context.CancellationToken).ConfigureAwait(false);
             return;
         }
 
         // The dialler ends the stream. If the node did, the dialler's greeting could fail before it has seen the headers.
-        await WriteHeadersAsync([TcpProtocol.Upgrade]).ConfigureAwait(false);
+        await WriteHeadersAsync([upgrade.Header]).ConfigureAwait(false);
         await StreamDrain.RunAsync(this, transport.Shared.Stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -85,8 +85,8 @@ public sealed class GrpcTransportOptions
     /// <summary>Protects the connections to peers by the node's certificates and token; null for what <see cref="Tls"/> says.</summary>
     internal IPeerSecurity? Security { get; set; }
 
-    /// <summary>Whether diallers that offer TCP are sent there. The host serves it on the same port.</summary>
-    internal bool AnnouncesTcp { get; set; }
+    /// <summary>The transport to which diallers are sent if they offer it; null for none. The host serves it.</summary>
+    internal TransportUpgrade? Announced { get; set; }
 
     /// <inheritdoc cref="TransportSettings.ClusterId"/>
     internal string? ClusterId { get; set; }

@@ -16,6 +16,7 @@ using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Tcp;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Transport;
@@ -89,6 +90,8 @@ internal sealed class PeerServer(
     /// <inheritdoc/>
     public void Dispose() => ((IDisposable?)_app)?.Dispose();
 
+    private bool ServesTcp => transport.Options.Announced == TcpDialledStream.Upgrade;
+
     private WebApplication Build()
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -100,7 +103,7 @@ internal sealed class PeerServer(
         });
         builder.Services.AddSingleton<SocketTransportFactory>();
         builder.Services.AddSingleton<IConnectionListenerFactory>(services => new SteadyPort( // Kestrel takes the last one
-            transport.Options.AnnouncesTcp ? new TcpPort() : services.GetRequiredService<SocketTransportFactory>(),
+            ServesTcp ? new TcpPort() : services.GetRequiredService<SocketTransportFactory>(),
             TimeProvider.System,
             loggers.CreateLogger<SteadyPort>()));
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
@@ -152,7 +155,7 @@ internal sealed class PeerServer(
         else
             endpoints.ForEach(endpoint => endpoint.Use(limit.Guard));
 
-        if (transport.Options.AnnouncesTcp)
+        if (ServesTcp)
         {
             var tcp = new TcpServer(transport.Shared, _sink, clock, guard, loggers.CreateLogger<TcpServer>());
             endpoints.ForEach(endpoint => endpoint.Use(tcp.Before));

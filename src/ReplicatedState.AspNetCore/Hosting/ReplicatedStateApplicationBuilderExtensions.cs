@@ -25,6 +25,7 @@ using ReplicatedState.AspNetCore.Service;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
+using ReplicatedState.Client.Tcp;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
@@ -125,7 +126,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
             grpc.Security = security;
             grpc.ClusterId = configuration.Options.ClusterId;
             TransportSection transport = configuration.Options.Transport;
-            grpc.AnnouncesTcp = transport.Type == "tcp";
+            grpc.Announced = transport.Type == "tcp" ? TcpDialledStream.Upgrade : null;
             grpc.MaxMessageSize = transport.MaxMessageSize;
             grpc.Timeout = transport.Timeout;
             grpc.KeepAlive = transport.KeepAlive;

@@ -1,10 +1,14 @@
 using System.Net.Security;
+using ReplicatedState.Client.Tcp;
 
 namespace ReplicatedState.Client.Connections;
 
 /// <summary>How connections are opened and kept, on every transport.</summary>
 internal sealed record ConnectionSettings
 {
+    /// <summary>The transports that a dialler offers besides gRPC.</summary>
+    public IReadOnlyList<TransportUpgrade> Upgrades { get; init; } = [TcpDialledStream.Upgrade];
+
     /// <summary>Creates the connector of a connection.</summary>
     public required Func<NodeConnector> Connect { get; init; }
 

@@ -1,23 +1,22 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client.Grpc;
-using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Connections;
 
 /// <summary>Opens streams to one node, over the transport that the node announces. Safe for concurrent use.</summary>
 /// <remarks>
-/// Every stream begins over gRPC, which all releases understand, and offers TCP. No answer is remembered, so a node may come back with
-/// another transport or an older release.
+/// Every stream begins over gRPC, which all releases understand, and offers the other transports. No answer is remembered, so a node may
+/// come back with another transport or an older release.
 /// </remarks>
 internal sealed partial class NodeDialler(string address, ConnectionSettings settings, ILogger logger) : IDisposable
 {
-    /// <summary>One lost connection doesn't show that TCP can't pass.</summary>
+    /// <summary>One lost connection doesn't show that a transport can't pass.</summary>
     private const int OffersMax = 2;
 
     private readonly GrpcConnection _grpc = new(address, settings);
-    private volatile bool _isTcpUnanswered;
+    private TransportUpgrade? _unanswered;
     private bool _hasWarned;
 
     /// <summary>Whether the node has answered the newest attempt over gRPC, or the one that it falls back from.</summary>
@@ -31,41 +30,49 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
     public async Task<IDialledStream> OpenAsync(
         StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
     {
-        // An attempt that TCP used up is followed by one without it.
-        int offers = _isTcpUnanswered ? 0 : OffersMax;
-        _isTcpUnanswered = false;
-        HasAnswered = offers == 0;
-        for (Exception? failure = null; ;)
+        // An attempt that an upgrade used up is followed by one without offers.
+        TransportUpgrade? upgrade = Interlocked.Exchange(ref _unanswered, null);
+        HasAnswered = upgrade is not null;
+        Exception? failure = null;
+        for (int offers = upgrade is null ? OffersMax : 0; offers > 0;)
         {
-            Metadata sent = offers > 0 ? [.. headers, TcpProtocol.Upgrade] : headers;
-            GrpcDialledStream stream = await GrpcDialledStream.OpenAsync(_grpc, name, sent, greeting, cancellation).ConfigureAwait(false);
+            Metadata offering = [.. headers, .. settings.Upgrades.Select(static offered => offered.Header)];
+            GrpcDialledStream stream =
+                await GrpcDialledStream.OpenAsync(_grpc, name, offering, greeting, cancellation).ConfigureAwait(false);
             HasAnswered = true;
-            stream.IsFallback = offers == 0;
-            if (stream.IsFallback && !Interlocked.Exchange(ref _hasWarned, true))
-                LogNoTcp(logger, address, failure is null or OperationCanceledException ? "no answer" : ConnectionFailure.Reason(failure));
-            if (stream.IsFallback || !TcpProtocol.HasUpgrade(stream.Headers))
+            upgrade = settings.Upgrades.FirstOrDefault(offered => offered.IsIn(stream.Headers));
+            if (upgrade is null)
                 return stream;
             stream.Dispose();
             _grpc.CloseIfUnused();
             try
             {
-                IDialledStream tcp = await OpenTcpAsync(name, headers, greeting, cancellation).ConfigureAwait(false);
+                IDialledStream upgraded =
+                    await upgrade.OpenAsync(address, settings, name, headers, greeting, cancellation).ConfigureAwait(false);
                 Volatile.Write(ref _hasWarned, false);
-                return tcp;
+                return upgraded;
             }
             catch (Exception e) when (ConnectionFailure.IsOne(e))
             {
-                _isTcpUnanswered = cancellation.IsCancellationRequested;
+                Volatile.Write(ref _unanswered, cancellation.IsCancellationRequested ? upgrade : null);
                 cancellation.ThrowIfCancellationRequested();
-                (failure, offers) = (e, e is OperationCanceledException ? 0 : offers - 1);
+                (failure, offers) = e is OperationCanceledException ? (null, 0) : (e, offers - 1);
             }
         }
+
+        GrpcDialledStream fallback = await GrpcDialledStream.OpenAsync(_grpc, name, headers, greeting, cancellation).ConfigureAwait(false);
+        HasAnswered = fallback.IsFallback = true;
+        if (!Interlocked.Exchange(ref _hasWarned, true))
+            LogFallback(logger, address, upgrade!.Name, failure is null ? "no answer" : ConnectionFailure.Reason(failure));
+        return fallback;
     }
 
-    /// <summary>Opens a stream to a node that is known to speak TCP.</summary>
-    public Task<IDialledStream> OpenTcpAsync(
-        StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
-        TcpDialledStream.OpenAsync(address, settings, name, headers, greeting, cancellation);
+    /// <summary>Opens the successor of a working stream. If that one doesn't use gRPC, the node needn't be asked again.</summary>
+    public Task<IDialledStream> RenewAsync(
+        IDialledStream present, StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
+        settings.Upgrades.FirstOrDefault(upgrade => upgrade.Name == present.Transport) is { } known
+            ? known.OpenAsync(address, settings, name, headers, greeting, cancellation)
+            : OpenAsync(name, headers, greeting, cancellation);
 
     /// <summary>Makes the next stream resolve the name again, unless a stream still uses the connection.</summary>
     public void CloseIfUnused() => _grpc.CloseIfUnused();
@@ -76,7 +83,7 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
     [LoggerMessage(
         83,
         LogLevel.Warning,
-        "The node at {Address} announces TCP and is reached only over gRPC, so this stream uses gRPC. "
+        "The node at {Address} announces {Transport} and is reached only over gRPC, so this stream uses gRPC. "
             + "A busy node can cause this once. If it lasts, check for a proxy that passes only HTTP/2. Reason: {Reason}")]
-    private static partial void LogNoTcp(ILogger logger, string address, string reason);
+    private static partial void LogFallback(ILogger logger, string address, string transport, string reason);
 }

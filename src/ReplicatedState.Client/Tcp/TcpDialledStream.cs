@@ -14,7 +14,9 @@ internal sealed class TcpDialledStream(Stream connection, NodeConnector connecto
 {
     private static readonly StreamPipeReaderOptions Reading = new(bufferSize: ClientProtocol.BatchSizeTarget);
 
-    public string Transport => "TCP";
+    public static TransportUpgrade Upgrade { get; } = new("TCP", new Metadata.Entry("consensus-upgrade", "tcp/1"), OpenAsync);
+
+    public string Transport => Upgrade.Name;
 
     /// <summary>Every release with this transport names its message size when it accepts a client.</summary>
     public bool IsBeingRefused => ClientProtocol.AcceptedBy(Headers) is null;

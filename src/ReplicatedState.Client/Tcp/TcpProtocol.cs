@@ -33,11 +33,6 @@ internal static class TcpProtocol
     /// <summary>The first bytes, within TLS where that is on. Neither HTTP nor TLS begins with a 0; the last byte is the version.</summary>
     public static ReadOnlySpan<byte> Preface => "\0RSTCP\u0001"u8;
 
-    /// <summary>The gRPC header with which a dialler offers this protocol, and a node asks for it.</summary>
-    public static Metadata.Entry Upgrade { get; } = new("consensus-upgrade", "tcp/1");
-
-    public static bool HasUpgrade(Metadata headers) => headers.GetValue(Upgrade.Key) == Upgrade.Value;
-
     /// <summary>Writes a frame in one piece, so that it takes one system call.</summary>
     public static void Write(IBufferWriter<byte> output, TcpFrameKind kind, IOutgoingMessage? body)
     {

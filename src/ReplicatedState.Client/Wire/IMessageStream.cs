@@ -31,10 +31,10 @@ internal interface IMessageStream
 /// <summary>The end of a stream that has opened it. Disposing it ends the read and the write that are under way.</summary>
 internal interface IDialledStream : IMessageStream, IDisposable
 {
-    /// <summary>The transport's name, for logs.</summary>
+    /// <summary>The transport's name.</summary>
     string Transport { get; }
 
-    /// <summary>Whether the stream uses gRPC only because the node wasn't reached over TCP.</summary>
+    /// <summary>Whether the stream uses gRPC only because the node wasn't reached over the transport that it announces.</summary>
     bool IsFallback => false;
 
     /// <summary>Whether the node has announced a refusal of the client, which a write could make unreadable.</summary>

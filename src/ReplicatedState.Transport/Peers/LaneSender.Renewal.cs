@@ -1,16 +1,15 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
-using ReplicatedState.Client.Tcp;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Transport;
 
 namespace ReplicatedState.Transport.Peers;
 
-// Replaces a working stream: at its maximum age, or by TCP after it fell back to gRPC.
+// Replaces a working stream: at its maximum age, or by the announced transport after it fell back to gRPC.
 internal sealed partial class LaneSender
 {
-    /// <summary>A lane that fell back to gRPC tries TCP again after this many of the longest delays between two dials.</summary>
+    /// <summary>A lane that fell back to gRPC tries to leave it after this many of the longest delays between two dials.</summary>
     private const int FallbackDelays = 15;
 
     private TimeSpan FallbackDelay =>
@@ -26,11 +25,11 @@ internal sealed partial class LaneSender
         {
             Task aged = Task.Delay(ConnectionAge.Draw(_options.Connections.MaxAge), _time, serving);
 
-            // What kept TCP from passing may be over. If this fails, the present stream stays.
+            // What kept the other transport from passing may be over. If this fails, the present stream stays.
             while (present.IsFallback && !serving.IsCancellationRequested
                 && await Task.WhenAny(aged, Task.Delay(FallbackDelay, _time, serving)).ConfigureAwait(false) != aged)
             {
-                if ((await TryGreetAsync(knowsTcp: false, serving).ConfigureAwait(false)).Stream is { } next)
+                if ((await TryGreetAsync(present, serving).ConfigureAwait(false)).Stream is { } next)
                     return next;
             }
 
@@ -52,7 +51,7 @@ internal sealed partial class LaneSender
         long beganAt = _time.GetTimestamp();
         for (bool isFirst = true; !serving.IsCancellationRequested; isFirst = false)
         {
-            (IDialledStream? next, Exception? failure) = await TryGreetAsync(present is TcpDialledStream, serving).ConfigureAwait(false);
+            (IDialledStream? next, Exception? failure) = await TryGreetAsync(present, serving).ConfigureAwait(false);
             TimeSpan left = (_options.Connections.MaxAge / 2) - _time.GetElapsedTime(beganAt);
 
             // A lane that goes down is dialled again, which reports the cause.
@@ -67,14 +66,14 @@ internal sealed partial class LaneSender
         return null;
     }
 
-    private async Task<(IDialledStream? Stream, Exception? Failure)> TryGreetAsync(bool knowsTcp, CancellationToken serving)
+    private async Task<(IDialledStream? Stream, Exception? Failure)> TryGreetAsync(IDialledStream present, CancellationToken serving)
     {
         try
         {
             serving.ThrowIfCancellationRequested();
             using var timeout = new CancellationTokenSource(_options.Timeout, _time);
             using var opening = CancellationTokenSource.CreateLinkedTokenSource(serving, timeout.Token);
-            return (await GreetAsync(knowsTcp, opening.Token).ConfigureAwait(false), null);
+            return (await GreetAsync(present, opening.Token).ConfigureAwait(false), null);
         }
         catch (Exception failure)
         {

@@ -121,7 +121,7 @@ internal sealed partial class LaneSender : IDisposable
     {
         try
         {
-            return await GreetAsync(knowsTcp: false, cancellation).ConfigureAwait(false);
+            return await GreetAsync(present: null, cancellation).ConfigureAwait(false);
         }
         catch
         {
@@ -130,7 +130,7 @@ internal sealed partial class LaneSender : IDisposable
         }
     }
 
-    private async Task<IDialledStream> GreetAsync(bool knowsTcp, CancellationToken cancellation)
+    private async Task<IDialledStream> GreetAsync(IDialledStream? present, CancellationToken cancellation)
     {
         _isRefused = false;
         var headers = new Metadata();
@@ -139,9 +139,9 @@ internal sealed partial class LaneSender : IDisposable
         FrameBuffer frame = FrameBuffer.Rent();
         _dialler.WriteHello(_lane, frame);
         hello.Add(frame);
-        IDialledStream stream = knowsTcp
-            ? await _node.OpenTcpAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
-            : await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
+        IDialledStream stream = present is null
+            ? await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
+            : await _node.RenewAsync(present, LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
         hello.Clear();
         try
         {

@@ -16,7 +16,7 @@ namespace ReplicatedState.Transport.Tcp;
 /// <param name="settings">The settings of its pings.</param>
 /// <param name="leaving">Ends <see cref="Lingering"/>.</param>
 internal sealed class TcpAcceptedStream(ConnectionContext connection, ConnectionSettings settings, CancellationToken leaving)
-    : TcpMessageStream(connection.Transport.Input, connection.Transport.Output, settings), IAcceptedStream
+    : TcpMessageStream(connection.Transport.Input, connection.Transport.Output, settings), IRoutedStream
 {
     /// <summary>How long the last frame may wait for a dialler that doesn't read.</summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(1);

@@ -17,8 +17,7 @@ namespace ReplicatedState.Transport.Tcp;
 /// <summary>Serves the TCP transport on the port of gRPC. The first bytes of a connection tell them apart.</summary>
 internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClock clock, IStreamGuard? guard, ILogger logger)
 {
-    private readonly PeerAcceptor _peers = new(transport, logger);
-    private readonly ClientAcceptor _clients = new(transport, sink, clock, logger);
+    private readonly StreamRouter _router = new(transport, sink, clock, guard, logger);
 
     /// <summary>Connection middleware, for the place behind TLS and the connection limit.</summary>
     public ConnectionDelegate Before(ConnectionDelegate http) => async connection =>
@@ -59,7 +58,10 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         {
             await stream.ReadHeadersAsync(ending.Token).ConfigureAwait(false);
             ending.CancelAfter(Timeout.InfiniteTimeSpan);
-            end = await RouteAsync(stream, ending.Token).ConfigureAwait(false);
+            string? path = stream.Headers.GetValue(TcpProtocol.PathHeader);
+            ChooseThread(connection.Features.Get<TcpPortConnection>(), LaneNames.Find(path));
+            await _router.ServeAsync(path, stream, ending.Token).ConfigureAwait(false);
+            end = Status.DefaultSuccess;
         }
         catch (RpcException refusal)
         {
@@ -95,24 +97,12 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
         await input.CopyToAsync(Stream.Null, timeout.Token).ConfigureAwait(false);
     }
 
-    private async Task<Status> RouteAsync(TcpAcceptedStream stream, CancellationToken cancellation)
+    /// <summary>Only heartbeats and entries keep a thread of their own.</summary>
+    private static void ChooseThread(TcpPortConnection? connection, Lane? lane)
     {
-        string? path = stream.Headers.GetValue(TcpProtocol.PathHeader);
-        Lane? lane = LaneNames.Find(path);
-        if (lane is null && path != ClientProtocol.Call.Path)
-            return new Status(StatusCode.Unimplemented, "The node knows no stream of that name.");
-        TcpPortConnection? connection = stream.Request.Features.Get<TcpPortConnection>();
         if (lane == Lane.Bulk)
             connection?.AllowWaitingForDisk();
         else if (lane != Lane.Control)
             connection?.ReadOnPool();
-        if (guard is not null && await guard.CheckAsync(stream.Request).ConfigureAwait(false) is { } refusal)
-            return refusal;
-        using IDisposable? revocation = guard?.Watch(stream.Request, stream.Dispose);
-        int overhead = lane is null ? ClientRequestCodec.OverheadMax : FramesMessage.OverheadMax;
-        stream.ReceivedBytesMax = transport.Settings.MaxMessageSize + overhead;
-        await (lane is null ? _clients.ServeAsync(stream, cancellation) : _peers.ServeAsync(lane.Value, stream, cancellation))
-            .ConfigureAwait(false);
-        return Status.DefaultSuccess;
     }
 }

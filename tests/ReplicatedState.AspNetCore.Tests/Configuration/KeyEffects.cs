@@ -84,7 +84,7 @@ internal static class KeyEffects
         new("storage.low_space_percent", "9", e => e.Node.Storage.LowSpacePercent, 9),
         new("storage.reserve", "1MiB", e => e.Node.Storage.ReserveBytes, 1L << 20),
 
-        new("transport.type", "TCP", e => e.Transport.AnnouncesTcp, true),
+        new("transport.type", "TCP", e => e.Transport.Announced?.Name, "TCP"),
         new(
             "transport.max_message_size",
             "8MiB",

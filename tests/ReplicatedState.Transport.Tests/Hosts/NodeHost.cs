@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Client.Tcp;
 using ReplicatedState.Integration.Nodes;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -25,6 +26,8 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     public GrpcTransport Transport => _app.Services.GetRequiredService<GrpcTransport>();
+
+    public IClock Clock => _app.Services.GetRequiredService<IClock>();
 
     public ListLogger Log { get; }
 
@@ -65,7 +68,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         // A connection that a busy computer opens slowly must not fall back to gRPC.
         builder.Services.Configure<GrpcTransportOptions>(
-            options => (options.AnnouncesTcp, options.ConnectionTimeout) = (isTcp, Wait.Limit));
+            options => (options.Announced, options.ConnectionTimeout) = (isTcp ? TcpDialledStream.Upgrade : null, Wait.Limit));
         builder.Services.AddReplicatedStateGrpcTransport(configure);
         builder.Services.AddSingleton<IClock, SystemClock>();
         builder.Services.AddSingleton(sink ?? new ScriptedNode((_, _) => { }));

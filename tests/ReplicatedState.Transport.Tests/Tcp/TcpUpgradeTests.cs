@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Tcp;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -39,7 +40,7 @@ public sealed class TcpUpgradeTests
     [Fact]
     public async Task Lanes_use_gRPC_with_a_warning_where_only_HTTP2_reaches_a_node_that_announces_TCP()
     {
-        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.AnnouncesTcp = true, isTcp: false);
+        await using PeerPair pair = await PeerPair.ConnectAsync(options => options.Announced = TcpDialledStream.Upgrade, isTcp: false);
 
         await pair.Host.LoggedAsync("announces TCP and is reached only over gRPC");
     }
