@@ -57,12 +57,14 @@ public sealed class LinkHeadroomTests
             Assert.InRange(Pace, 500, 801);
     }
 
-    [Fact]
-    public void The_headroom_lasts_until_the_lag_is_well_below_its_limit()
+    [Theory]
+    [InlineData(new[] { 900, 1100, 900, 600, 400, 900 }, new[] { false, true, true, true, false, false })]
+    [InlineData(new[] { 1100, 400, 900 }, new[] { true, false, false })]
+    [InlineData(new[] { 1100, 700, 700, 700, 700 }, new[] { true, true, true, false, false })]
+    public void The_headroom_lasts_until_the_lag_is_well_below_its_limit_or_has_been_below_it_for_two_periods(int[] lagsMs, bool[] expected)
     {
         Pass(commitRate: 1000);
 
-        int[] lagsMs = [900, 1100, 900, 600, 400, 900];
         bool[] kept = new bool[lagsMs.Length];
         for (int i = 0; i < kept.Length; i++)
         {
@@ -70,7 +72,7 @@ public sealed class LinkHeadroomTests
             kept[i] = _headroom.IsKept;
         }
 
-        Assert.Equal([false, true, true, true, false, false], kept);
+        Assert.Equal(expected, kept);
     }
 
     /// <summary>One period passes.</summary>

@@ -17,8 +17,15 @@ internal sealed class Headroom(NodeContext node)
     /// <summary>A voter that hangs, or is much slower, would only cost throughput. The margin is for the delay of its claims.</summary>
     private const double VoterSpeedMin = 0.7;
 
+    /// <summary>
+    /// A voter that is left just below the limit would exceed it again and again, so the headroom lasts so many periods longer. One that is
+    /// only delayed gets no further.
+    /// </summary>
+    private const int ExtraPeriodsMax = 2;
+
     private readonly Dictionary<RaftId, (double LagMs, double Speed)> _voters = [];
     private long _period;
+    private int _extraPeriodsLeft;
     private double _busyUntilMs;
 
     /// <summary>Whether a voter lags that is about as fast as the others.</summary>
@@ -28,10 +35,10 @@ internal sealed class Headroom(NodeContext node)
     public double VoterSpeed { get; private set; } = double.PositiveInfinity;
 
     /// <summary>Every second heartbeat brings a claim, so a voter that keeps up can seem to lag by three.</summary>
-    /// <remarks>A voter that is left just below the limit would exceed it again and again.</remarks>
-    private long LagMsMax => IsKept
-        ? Math.Max(node.Options.Raft.ElectionTimeoutMinMs / 2, 4L * node.Options.Raft.HeartbeatIntervalMs)
-        : Math.Max(node.Options.Raft.ElectionTimeoutMinMs, 5L * node.Options.Raft.HeartbeatIntervalMs);
+    private long LagMsMax => Math.Max(node.Options.Raft.ElectionTimeoutMinMs, 5L * node.Options.Raft.HeartbeatIntervalMs);
+
+    /// <summary>The lag at which the extra periods end early.</summary>
+    private long CaughtUpMs => Math.Max(node.Options.Raft.ElectionTimeoutMinMs / 2, 4L * node.Options.Raft.HeartbeatIntervalMs);
 
     /// <summary>How many units of work may follow now, if each takes so long.</summary>
     public long RoomFor(double unitMs, long nowMs)
@@ -67,11 +74,15 @@ internal sealed class Headroom(NodeContext node)
     {
         if (!IsKept)
             _busyUntilMs = 0;
+        long limitMs = IsKept && _extraPeriodsLeft-- > 0 ? CaughtUpMs : LagMsMax;
         double slowest = double.PositiveInfinity;
         foreach ((double lagMs, double speed) in _voters.Values)
         {
-            if (lagMs > LagMsMax && speed >= VoterSpeedMin)
-                slowest = Math.Min(slowest, speed);
+            if (lagMs <= limitMs || speed < VoterSpeedMin)
+                continue;
+            slowest = Math.Min(slowest, speed);
+            if (lagMs > LagMsMax)
+                _extraPeriodsLeft = ExtraPeriodsMax;
         }
 
         (_period, VoterSpeed) = (PeriodAt(nowMs), slowest);
