@@ -68,7 +68,7 @@ internal sealed partial class GroupReplica
     {
         Parts.Quiescence.OnMessage(message, _core.Clock.MonotonicMs);
 
-        if (_services.Space.IsLow && _lowSpace.Drops(message))
+        if (LacksRoomForEntries && _lowSpace.Drops(message))
         {
             // Heartbeats commit only what this log has, so only the dropped messages show how far it lags.
             if (message.From == _core.Status.Leader)
@@ -271,6 +271,10 @@ internal sealed partial class GroupReplica
     }
 
     private bool Leads => _core.Role == RaftRole.Leader;
+
+    /// <summary>A disk that hangs frees no memory, and each group's leader sends a window of its own.</summary>
+    private bool LacksRoomForEntries => _services.Space.IsLow
+        || (_services.Memory.IsTight && _services.Storage.WritingMs > _services.Node.Options.Raft.ElectionTimeoutMinMs);
 
     private void AbandonIfHalted()
     {

@@ -2,7 +2,10 @@ using ReplicatedState.Consensus;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>Chooses the messages that a replica drops while its disk is nearly full (storage rule 5). Owned by the shard.</summary>
+/// <summary>
+/// Chooses the messages that a replica drops while its disk is nearly full (storage rule 5), or hangs while memory is short. Owned by the
+/// shard.
+/// </summary>
 /// <remarks>
 /// Entries are dropped, while votes and heartbeats continue. The leader then asks for them with an empty Append after each heartbeat, and
 /// sends them again after each rejection. So most of those are dropped too. Each leader needs one rejection, to learn where the

@@ -21,7 +21,7 @@ internal sealed class SnapshotReception(
     NodeContext node, SnapshotStore files, PeerSender sender, DiskSpace space, ISnapshotClients clients, TransferLog log)
 {
     private readonly List<Incoming> _incoming = [];
-    private readonly Dictionary<GroupId, (RaftId From, ulong Transfer)> _delivered = [];
+    private readonly Dictionary<GroupId, (RaftId From, ulong Transfer, ulong Index)> _delivered = [];
     private readonly Dictionary<GroupId, LogPosition> _tooLarge = [];
 
     /// <summary>Handles an offer or a chunk.</summary>
@@ -61,14 +61,15 @@ internal sealed class SnapshotReception(
 
     private void OnOffer(ISnapshotClient client, RaftId from, in SnapshotMessage offer)
     {
-        if (_delivered.TryGetValue(offer.Group, out (RaftId, ulong) delivered) && delivered == (from, offer.Transfer))
+        (RaftId From, ulong Transfer, ulong Index) delivered = _delivered.GetValueOrDefault(offer.Group);
+        if ((delivered.From, delivered.Transfer) == (from, offer.Transfer))
         {
             Answer(from, offer, SnapshotMessageKind.Done, offer.Bytes, "");
             return;
         }
 
         Incoming? running = Find(offer.Group);
-        if (WhyRefuse(offer, running) is { } reason)
+        if ((WhyRefuse(offer, running) ?? WhyWait(client, delivered.Index, offer)) is { } reason)
         {
             Answer(from, offer, SnapshotMessageKind.Refused, 0, reason);
             return;
@@ -147,6 +148,12 @@ internal sealed class SnapshotReception(
             : null;
     }
 
+    /// <summary>One file may wait behind an installation. If that hangs, further ones would fill the disk.</summary>
+    private string? WhyWait(ISnapshotClient client, ulong deliveredIndex, in SnapshotMessage offer) =>
+        offer.Position.Index > deliveredIndex && client.Status.ReadsSnapshotAt is { } index && index < deliveredIndex
+            ? $"Node {node.Options.Name} still installs the snapshot behind entry {index}. If this lasts, its disk or its machine hangs."
+            : null;
+
     /// <summary>The offered file, if this node already has it completely. A damaged one is received again and replaced.</summary>
     private StoredSnapshot? FindPresent(in SnapshotMessage offer)
     {
@@ -199,7 +206,7 @@ internal sealed class SnapshotReception(
             throw new InvalidSnapshotException(
                 $"The snapshot {arrived.Path} is of the cluster {arrived.Header.ClusterGuid}, not of this one.");
         client.OnSnapshotReceived(new ReceivedSnapshot(from, arrived));
-        _delivered[message.Group] = (from, message.Transfer);
+        _delivered[message.Group] = (from, message.Transfer, message.Position.Index);
         Answer(from, message, SnapshotMessageKind.Done, arrived.SizeBytes, "");
     }
 
