@@ -122,10 +122,15 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         bool isBatch = request is QueryBarrier { HasGathered: true };
         if (!_mailbox.TryPost(ShardMail.Request(group, request)))
             return false;
-        bool sendsHere = (IsAloneAgain() || isBatch) && isOnlySent && Handoff.Current is null;
-        bool waitsAnyway = group.Parts.Incoming.Awaits(first) && !(first == Awaited.Disk && WouldMissNextSync);
-        if (!waitsAnyway && !(sendsHere && TryTurnHere()))
-            _wake?.Wake();
+        bool gainsNothingByWaiting = IsAloneAgain() || isBatch;
+        if (group.Parts.Incoming.Awaits(first) && !(first == Awaited.Disk && WouldMissNextSync))
+            return true;
+
+        // The caller's thread can send a call sooner than the shard's thread wakes.
+        if (isOnlySent && gainsNothingByWaiting && Handoff.Current is null)
+            TurnHereOrWake();
+        else
+            Wake();
         return true;
     }
 
@@ -138,8 +143,11 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         // A frame that alone exceeds the limit is taken when nothing else waits. Otherwise its sender would repeat it for ever.
         if ((waiting <= FrameBytesMax || waiting == bytes) && _mailbox.TryPost(ShardMail.Frame(frame)))
         {
-            if ((AllowsHandoff && Handoff.Current is not null) || !TryTurnHere())
-                _wake?.Wake();
+            // A thread with a handoff takes the wake-up over, and runs whole turns once it has read all frames.
+            if (AllowsHandoff && Handoff.Current is not null)
+                Wake();
+            else
+                TurnHereOrWake();
             return true;
         }
 
@@ -167,7 +175,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     /// <inheritdoc cref="ShardGroups.CloseWorkers"/>
     public void CloseWorkers(string why) => _groups.CloseWorkers(why);
 
-    /// <summary>Wakes the shard without mail: the node has stopped, or one of its groups may append.</summary>
+    /// <summary>Gives the shard a turn, also without mail: the node may have stopped, or one of its groups may append.</summary>
     public void Wake() => _wake?.Wake();
 
     /// <inheritdoc/>
@@ -210,6 +218,12 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
     {
         bool wasAlone = _wasCallAlone;
         return (_wasCallAlone = _services.Admission.Calls == 1) && wasAlone;
+    }
+
+    private void TurnHereOrWake()
+    {
+        if (!TryTurnHere())
+            Wake();
     }
 
     /// <summary>
