@@ -153,7 +153,7 @@ internal sealed partial class CallStream
 
     private void Sweep()
     {
-        bool isSilent;
+        bool isSilent, isUnused;
         lock (_gate)
         {
             long now = _time.GetTimestamp();
@@ -184,9 +184,14 @@ internal sealed partial class CallStream
             (_sweepsSoon, _sweepAt) = (false, long.MaxValue);
             if (_pending.Count > 0)
                 PlanSweep(firstDeadline);
+            isUnused = _retired && _pending.Count == 0;
         }
 
         if (isSilent)
             _onSilence();
+
+        // The node ends a retired stream after its last reply, which a machine that hangs never gives.
+        if (isUnused)
+            End("the stream was replaced");
     }
 }

@@ -170,11 +170,16 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         return reason;
     }
 
-    /// <summary>Sends no more calls after the present ones. The node ends the stream when it has answered all of them.</summary>
+    /// <summary>Sends no more calls after the present ones. The stream ends when all of them are answered or given up.</summary>
     public void Retire()
     {
         lock (_gate)
+        {
             _retired = true;
+            if (!IsClosed && !_sweepsSoon)
+                PlanSweep(firstDeadline: 0);
+        }
+
         _signal.Set();
     }
 

@@ -97,8 +97,11 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
             {
                 throw Closed();
             }
+            finally
+            {
+                _isReading = false;
+            }
 
-            _isReading = false;
             Volatile.Write(ref _silentChecks, 0);
             TcpFrameKind? kind = Handle(read, expected, receiver);
             if (kind is null or TcpFrameKind.Message)

@@ -22,8 +22,11 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
     /// <summary>Connection middleware, for the place behind TLS and the connection limit.</summary>
     public ConnectionDelegate Before(ConnectionDelegate http) => async connection =>
     {
+        // After a client's last call, only a failed write shows that it has left. Its replies may never come, but pongs do.
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
-            transport.Stopping, connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
+            transport.Stopping,
+            connection.ConnectionClosed,
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
         bool isTcp;
         try
         {

@@ -1,0 +1,86 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using ReplicatedState.Client;
+using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Transport.Tests.Hosts;
+
+namespace ReplicatedState.Transport.Tests.Clients;
+
+/// <summary>A client has replaced a stream on which the node still owes a reply, as it does while a machine hangs.</summary>
+public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
+{
+    private readonly ScriptedNode _node = new(static (node, request) => node.Kept.Enqueue(request));
+    private readonly FakeTimeProvider _time = new();
+
+    public sealed class OverGrpc() : RetiredStreamTests(isTcp: false);
+
+    public sealed class OverTcp() : RetiredStreamTests(isTcp: true);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Both_ends_close_it_when_its_last_call_has_timed_out(bool timesOutFirst)
+    {
+        await using NodeHost host = await StartAsync(_node);
+        using NodeDialler dialler = DiallerOf(host);
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        (Task serving, Task<EndpointReply> reply) = await SendAsync(stream, dialler);
+
+        if (timesOutFirst)
+            _time.Advance(TimeSpan.FromSeconds(6));
+        stream.Retire();
+        _time.Advance(TimeSpan.FromSeconds(6));
+
+        Assert.Equal(Delivery.Lost, (await reply).Delivery);
+        await serving.WaitAsync(Wait.Limit);
+        await Wait.UntilAsync(() => _node.Kept.Single().IsAbandoned, "the node has ended the stream");
+    }
+
+    [Fact]
+    public async Task It_stays_open_for_a_call_that_still_waits()
+    {
+        await using NodeHost host = await StartAsync(_node);
+        using NodeDialler dialler = DiallerOf(host);
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        (_, Task<EndpointReply> reply) = await SendAsync(stream, dialler);
+
+        stream.Retire();
+        _time.Advance(TimeSpan.FromSeconds(4));
+        ScriptedNode.Answer(_node.Kept.Single());
+
+        Assert.Equal(Delivery.Answered, (await reply).Delivery);
+    }
+
+    [Fact]
+    public async Task The_node_notices_a_client_that_leaves_after_its_last_call()
+    {
+        await using NodeHost host = await StartAsync(_node);
+        using NodeDialler dialler = DiallerOf(host);
+        using IDialledStream opened = await dialler.OpenAsync(ClientProtocol.Call, [], greeting: null, default);
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        stream.Attach(opened);
+        Task<EndpointReply> reply = stream.SendAsync(new ClientRequest { Kind = ClientCallKind.Query }, default).AsTask();
+        stream.Retire();
+        _ = stream.ServeAsync(); // sends the call and the end together
+        await Wait.UntilAsync(() => !_node.Kept.IsEmpty, "the node has the call");
+
+        opened.Dispose();
+
+        Assert.Equal(Delivery.Lost, (await reply).Delivery);
+        await Wait.UntilAsync(() => _node.Kept.Single().IsAbandoned, "the node has ended the stream");
+    }
+
+    private static NodeDialler DiallerOf(NodeHost host) => new(
+        host.Address, new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false }.Connections, NullLogger.Instance);
+
+    private async Task<(Task Serving, Task<EndpointReply> Reply)> SendAsync(CallStream stream, NodeDialler dialler)
+    {
+        await stream.OpenAsync(dialler, new ClientSecurityOptions(), default);
+        Task serving = stream.ServeAsync();
+        var query = new ClientRequest { Kind = ClientCallKind.Query, Timeout = TimeSpan.FromSeconds(5) };
+        Task<EndpointReply> reply = stream.SendAsync(query, default).AsTask();
+        await Wait.UntilAsync(() => !_node.Kept.IsEmpty, "the node has the call");
+        return (serving, reply);
+    }
+}
