@@ -5,7 +5,7 @@ namespace ReplicatedState.Client.Tests;
 public sealed class EndpointDirectoryTests
 {
     [Fact]
-    public async Task Members_reported_by_a_node_become_endpoints_and_replace_removed_ones()
+    public async Task Members_reported_by_a_node_become_endpoints_and_replace_removed_ones_which_are_closed()
     {
         var nodes = new Nodes();
         await using var directory = new EndpointDirectory(["seed:1"], nodes, static _ => { });
@@ -15,6 +15,9 @@ public sealed class EndpointDirectoryTests
         Assert.InRange(directory.Count, 3, 64);
         Assert.Equal("n2:200", directory.Find("n2:200")?.Address);
         Assert.Equal("seed:1", directory.First.Address);
+        await Task.WhenAll(nodes.Made.Except(directory.Besides(directory.First).Append(directory.First))
+            .Select(static removed => ((Node)removed).Disposed.Task)).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.False(nodes.First.Disposed.Task.IsCompleted);
     }
 
     [Fact]
@@ -53,20 +56,22 @@ public sealed class EndpointDirectoryTests
 
     private sealed class Nodes : IClientEndpointFactory
     {
-        private readonly List<Node> _made = [];
+        public List<Node> Made { get; } = [];
 
-        public Node First => _made[0];
+        public Node First => Made[0];
 
         public IClientEndpoint Create(string address)
         {
-            _made.Add(new Node(address));
-            return _made[^1];
+            Made.Add(new Node(address));
+            return Made[^1];
         }
     }
 
     private sealed class Node(string address) : IRemoteEndpoint
     {
         public string Address => address;
+
+        public TaskCompletionSource Disposed { get; } = new();
 
         public Action? OnSilence { get; set; }
 
@@ -89,6 +94,10 @@ public sealed class EndpointDirectoryTests
         public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken) =>
             throw new NotSupportedException();
 
-        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+        public ValueTask DisposeAsync()
+        {
+            Disposed.SetResult();
+            return ValueTask.CompletedTask;
+        }
     }
 }

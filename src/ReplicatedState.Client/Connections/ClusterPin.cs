@@ -34,7 +34,10 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     public void Add(string address)
     {
         lock (_gate)
-            _known.Add(address);
+        {
+            if (_known.Count < EndpointDirectory.EndpointsMax)
+                _known.Add(address);
+        }
     }
 
     /// <summary>Notes that no stream to an address could be opened.</summary>
@@ -115,7 +118,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
         // Only attempts after the wait count, because the client may have been idle while the members came back.
         long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
         int missed = _missed.Values.Count(miss => _members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience);
-        return missed >= Math.Min(_known.Count, EndpointDirectory.EndpointsMax);
+        return missed >= _known.Count;
     }
 
     private void NoteContact()

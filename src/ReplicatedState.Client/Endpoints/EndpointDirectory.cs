@@ -7,10 +7,10 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly IClientEndpointFactory _factory;
     private readonly Action<IRemoteEndpoint> _onSilence;
-    private readonly List<IClientEndpoint> _removed = [];
     private readonly int _configured;
     private volatile IClientEndpoint[] _endpoints;
     private string[] _members = [];
+    private Task _removals = Task.CompletedTask;
     private int _moves;
 
     public EndpointDirectory(IEnumerable<string> addresses, IClientEndpointFactory factory, Action<IRemoteEndpoint> onSilence)
@@ -83,18 +83,22 @@ internal sealed class EndpointDirectory : IAsyncDisposable
             Find(address);
     }
 
-    /// <summary>
-    /// Makes room for a new address: removes a learned node that is no longer a member. Its connection stays open until the client is
-    /// disposed, because calls may still use it.
-    /// </summary>
+    /// <summary>Makes room for a new address: closes the oldest learned node that isn't a member. Its calls are retried.</summary>
     private void RemoveFormerMember()
     {
         int gone = Array.FindIndex(_endpoints, _configured, endpoint =>
             _members.Length > 0 && !_members.Contains(endpoint.Address, StringComparer.OrdinalIgnoreCase));
         if (gone < 0)
             return;
-        _removed.Add(_endpoints[gone]);
+        _removals = Task.WhenAll(_removals, CloseAsync(_endpoints[gone]));
         _endpoints = [.. _endpoints[..gone], .. _endpoints[(gone + 1)..]];
+    }
+
+    private static async Task CloseAsync(IClientEndpoint endpoint)
+    {
+        // Leaves the lock first. The caller may also be reading this endpoint's stream.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await endpoint.DisposeAsync().ConfigureAwait(false);
     }
 
     /// <summary>Allows connection attempts to all nodes again, because none replied.</summary>
@@ -107,8 +111,9 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (IClientEndpoint endpoint in _endpoints.Concat(_removed))
+        foreach (IClientEndpoint endpoint in _endpoints)
             await endpoint.DisposeAsync().ConfigureAwait(false);
+        await _removals.ConfigureAwait(false);
     }
 
     private IClientEndpoint Create(string address)
