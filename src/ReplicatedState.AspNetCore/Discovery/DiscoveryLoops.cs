@@ -5,6 +5,7 @@ using Polly.Retry;
 using Polly.Timeout;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Transport;
 
 namespace ReplicatedState.AspNetCore.Discovery;
 
@@ -22,6 +23,7 @@ internal sealed partial class DiscoveryLoops(
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, string> _failures = new();
+    private readonly ConcurrentDictionary<string, RecentReasons> _logged = new();
 
     public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
     {
@@ -143,7 +145,10 @@ internal sealed partial class DiscoveryLoops(
         string reason = failure is TimeoutRejectedException or OperationCanceledException
             ? "the provider didn't answer in time"
             : failure.Message.TrimEnd('.');
-        if (IsNews(call, reason))
+        _failures[call] = reason;
+
+        // Each retry goes to the provider's next server, which the reason names.
+        if (_logged.GetOrAdd(call, static _ => new RecentReasons()).Add(reason))
             LogFailed(options.Type, call, reason);
         Remark();
         return reason;
@@ -160,6 +165,7 @@ internal sealed partial class DiscoveryLoops(
     {
         if (!_failures.TryRemove(call, out _))
             return;
+        _logged.TryRemove(call, out _);
         LogRecovered(options.Type, call);
         Remark();
     }

@@ -12,7 +12,6 @@ namespace ReplicatedState.Transport.Peers;
 /// </summary>
 internal sealed partial class LaneSender : IDisposable
 {
-    private const int LoggedFailuresMax = 8;
     private readonly CancellationTokenSource _stop = new();
     private readonly LaneQueue _queue;
     private readonly LaneWriter _writer;
@@ -25,7 +24,7 @@ internal sealed partial class LaneSender : IDisposable
     private readonly ILogger _logger;
     private readonly Redial _redial;
     private readonly LoneBreaks _breaks;
-    private readonly HashSet<string> _loggedFailures = new(StringComparer.Ordinal);
+    private readonly RecentReasons _loggedFailures = new();
     private int? _frameSizeMax;
     private bool _isRefused;
     private long _openings;
@@ -203,8 +202,6 @@ internal sealed partial class LaneSender : IDisposable
             _dialler.OnNotOpened(_lane, reason);
 
         // One cause can alternate between several reasons, depending on whether a read or a write notices it.
-        if (_loggedFailures.Count > LoggedFailuresMax)
-            _loggedFailures.Clear();
         if (_loggedFailures.Add(reason))
             LogNotUp(_logger, Level, _lane, _address, reason);
     }

@@ -19,6 +19,18 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("'no address', which is no host:port");
     }
 
+    [SkippableFact]
+    public async Task A_failure_that_alternates_between_servers_is_logged_once_for_each()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        trio.Nodes[0].Discovery = new Alternating(failures: 3);
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync("the look-up works again");
+
+        Assert.Equal(2, trio.Nodes[0].Log.Messages.Count(static line => line.Contains("the look-up failed", StringComparison.Ordinal)));
+    }
+
     [SkippableTheory]
     [InlineData(true)]
     [InlineData(false)]
@@ -118,6 +130,14 @@ public sealed class CustomDiscoveryTests
             3 => new TaskCompletionSource<IReadOnlyList<string>>().Task,
             _ => Task.FromResult(addresses),
         };
+    }
+
+    private sealed class Alternating(int failures) : INodeDiscovery
+    {
+        private int _calls;
+
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) =>
+            ++_calls <= failures ? throw new IOException($"server {_calls % 2} is down") : Task.FromResult<IReadOnlyList<string>>([]);
     }
 
     private sealed class Unwatchable : INodeDiscovery
