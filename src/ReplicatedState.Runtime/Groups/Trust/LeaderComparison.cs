@@ -280,7 +280,10 @@ internal sealed class LeaderComparison(
         if (isRepeated && nowMs - last.AtMs < node.Options.Raft.HeartbeatIntervalMs)
             return;
         _told[member] = (verdict, nowMs);
-        if (!isRepeated)
+
+        // Until a replica has cleared itself, it is told of each newer index at which it is equal.
+        bool isContinued = verdict.Kind == VerdictKind.Equal && last.Verdict with { At = verdict.At } == verdict;
+        if (!isRepeated && !isContinued)
             node.Log.Judged(group.Id, group.Name, view.NameOf(member), verdict.Kind, verdict.At.Index);
         sender.TrySend(member, Lane.Control, FrameKind.Verdict, verdict);
     }

@@ -1,0 +1,51 @@
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Distrust;
+
+/// <summary>What must not grow while a replica isn't trusted and the others go on.</summary>
+[Collection("diverging")]
+public sealed class LastingDistrustTests : IDisposable
+{
+    public void Dispose() => DivergingTally.Divergence = 0;
+
+    [Fact]
+    public void A_replica_that_keeps_diverging_cuts_its_log_behind_the_leaders_snapshots()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { TrailingLogs = 5 });
+        DivergingTally.Divergence = 1;
+
+        Write(cluster, commands: 200);
+
+        cluster.RunUntil(() => diverging.Group()!.ReadsSnapshotAt is null);
+        Assert.InRange(diverging.Group()!.SnapshotIndex, 20UL, 210UL);
+        Assert.Equal(diverging.Group()!.SnapshotIndex - 4, diverging.Group()!.FirstIndex);
+    }
+
+    [Fact]
+    public void The_leader_logs_its_verdict_once_although_the_replica_cannot_end_its_quarantine()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        DivergingTally.Divergence = 1;
+        Write(cluster, commands: 1, pauseMs: 0);
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        DivergingTally.Divergence = 0;
+        cluster.RunUntil(() => diverging.Group()!.SnapshotsInstalled == 1);
+        diverging.Actors.Hold(static name => name == "snapshots");
+
+        Write(cluster, commands: 100);
+
+        Assert.NotNull(diverging.Group()!.Quarantine);
+        Assert.Equal(1, cluster.Leader.Log.Count(": Equal"));
+    }
+
+    private static void Write(TestCluster cluster, int commands, int pauseMs = 50)
+    {
+        for (int i = 0; i < commands; i++)
+        {
+            TestCall call = cluster.Leader.Command(Tally.Add("a", 1));
+            cluster.RunUntil(() => call.IsComplete);
+            cluster.RunFor(pauseMs);
+        }
+    }
+}
