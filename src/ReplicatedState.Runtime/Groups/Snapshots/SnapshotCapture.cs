@@ -53,6 +53,7 @@ internal sealed class SnapshotCapture(
     private bool _isWanted;
     private bool _isOrdered;
     private bool _isUnderWay;
+    private bool _isCapturing;
     private (SnapshotMeta Meta, long SinceUs)? _saved;
     private long _providedByMs = long.MaxValue;
     private long _capturedBytes;
@@ -81,6 +82,8 @@ internal sealed class SnapshotCapture(
         if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
             compaction.RepeatIfDue(nowMs);
         _failures.ClearIfFitting(nowMs);
+        if (_isUnderWay && _saved is null && node.Clock.MonotonicUs - _beganUs >= SnapshotFailures.HangingUs)
+            OnHanging(nowMs);
         if (_lostIndex != log.Snapshot.Index && !_failures.WantsRetry && !schedule.IsDue(nowMs))
             return;
         if (schedule.HasRoomFor(backlog.SnapshotBytes))
@@ -120,7 +123,7 @@ internal sealed class SnapshotCapture(
         if (!_isWanted || machine.Machine is not { } current || !turn.TryTake(_ticket, core.Clock.MonotonicMs))
             return false;
         _isWanted = false;
-        _isUnderWay = true;
+        _isUnderWay = _isCapturing = true;
         _beganUs = node.Clock.MonotonicUs;
         (ulong configIndex, Configuration configuration) = core.ConfigurationAt(current.AppliedIndex);
         var meta = new SnapshotMeta(current.AppliedIndex, current.AppliedTerm, configuration, configIndex, current.LogTimeMs);
@@ -135,6 +138,7 @@ internal sealed class SnapshotCapture(
     /// <summary>The state is in memory. Its file is written next.</summary>
     public void OnCaptured(StateCapture capture)
     {
+        _isCapturing = false;
         if (machine.HaltReason is not null)
         {
             // The captured state isn't trusted any more.
@@ -259,6 +263,14 @@ internal sealed class SnapshotCapture(
     {
         confirmation.OnReplayed();
         OnFileLost(log.Snapshot.Index);
+    }
+
+    /// <summary>Other groups go on if this machine hangs. If the disk does, their states would only wait in memory.</summary>
+    private void OnHanging(long nowMs)
+    {
+        _failures.OnHanging(log.Snapshot.Index, _isCapturing);
+        if (_isCapturing)
+            turn.Release(_ticket, nowMs);
     }
 
     /// <summary>Takes a snapshot that a member waits for, or limits its wait for a confirmation.</summary>

@@ -8,11 +8,15 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Why this replica's last snapshot wasn't kept, and when the next one may be tried. Each attempt pauses the machine.</summary>
 internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, SnapshotSchedule schedule)
 {
+    /// <summary>A snapshot that takes this long is reported.</summary>
+    public const long HangingUs = 5 * 60 * 1_000_000L;
+
     private const long RetryAfterMsMin = 60 * 1000;
     private const long RetryAfterMsMax = 60 * 60 * 1000;
     private int _count;
     private long? _unfittingBytes;
     private long _spaceKnownAtMs;
+    private SnapshotTrouble? _hanging;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
     public SnapshotTrouble? Trouble { get; private set; }
@@ -50,6 +54,19 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     {
         if (Trouble is null && !schedule.IsSpaceLow)
             ReportLackOfSpace(lastIndex, bytes, nowMs);
+    }
+
+    /// <summary>A snapshot doesn't end. The trouble names the last one's index, so that an order for this one goes on waiting.</summary>
+    public void OnHanging(ulong lastIndex, bool isInMachine)
+    {
+        if (Trouble is not null && ReferenceEquals(Trouble, _hanging))
+            return;
+        _unfittingBytes = null;
+        string cause = isInMachine
+            ? "its machine. Look for a query or a property of the state that doesn't return"
+            : "the disk. No other instance of the node takes one meanwhile";
+        Report(lastIndex, $"began a snapshot {HangingUs / 60_000_000} min ago, which waits for {cause}. The log grows.");
+        _hanging = Trouble;
     }
 
     /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
