@@ -32,6 +32,9 @@ internal sealed partial class NodeService(
     IHostApplicationLifetime lifetime,
     ILogger<NodeService> logger) : IHostedLifecycleService
 {
+    /// <summary>A write that has waited longer is the reason why the node doesn't stop.</summary>
+    private const long DiskWaitMsMax = 1000;
+
     /// <summary>
     /// How long the application's last calls may wait for a leader during a shutdown. Then they fail; otherwise the application would wait
     /// for them until it is killed.
@@ -106,7 +109,10 @@ internal sealed partial class NodeService(
         {
             // The host's shutdown timeout (HostOptions.ShutdownTimeout) has expired. A drained node may lead nothing by then.
             // Acknowledged writes are on disk in any case.
-            if (node.LastStatus.Groups.Any(static group => group.Role == RaftRole.Leader || group.Leader.IsNone))
+            NodeStatus status = node.LastStatus;
+            if (status.DiskWaitMs > DiskWaitMsMax)
+                LogDiskHangs(configuration.NodeName, status.DiskWaitMs);
+            else if (status.Groups.Any(static group => group.Role == RaftRole.Leader || group.Leader.IsNone))
                 LogShutdownTimeout(configuration.NodeName);
             (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
         }
@@ -187,4 +193,11 @@ internal sealed partial class NodeService(
         "The host's shutdown timeout expired before node {Name} had transferred its leadership, so the other nodes must elect a leader. "
         + "To avoid that, raise HostOptions.ShutdownTimeout.")]
     private partial void LogShutdownTimeout(string name);
+
+    [LoggerMessage(
+        4,
+        LogLevel.Warning,
+        "The host's shutdown timeout expired while a write of node {Name} had waited for the disk for {WaitMs} ms. "
+        + "The node hasn't acknowledged that write, and ends as in a crash. Check the device.")]
+    private partial void LogDiskHangs(string name, long waitMs);
 }

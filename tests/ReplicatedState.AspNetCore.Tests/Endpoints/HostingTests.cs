@@ -14,6 +14,7 @@ using ReplicatedState.AspNetCore.Tests.Security;
 using ReplicatedState.Client;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.AspNetCore.Tests.Endpoints;
@@ -188,6 +189,35 @@ public sealed class HostingTests : IDisposable
         await host.StopAsync();
 
         await Task.Run(host.Dispose).WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
+    public async Task A_host_that_ends_while_a_sync_hangs_names_the_disk()
+    {
+        await using var node = new ObservedNode("n1")
+        {
+            AddServices = static services => services.Configure<HostOptions>(static host => host.ShutdownTimeout = TimeSpan.FromSeconds(1)),
+        };
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        var end = new TaskCompletionSource();
+        Task stopping;
+        try
+        {
+            node.Computer.OnSync = end.Task.Wait;
+            _ = node.Stock.PutAsync(2).AsTask();
+            await node.HoldsAsync("a long wait", () => Task.FromResult(node.Get<ReplicatedNode>().Status.DiskWaitMs > 1000));
+
+            stopping = node.StopAsync();
+
+            await node.HoldsAsync("the warning", () => Task.FromResult(node.Log.Messages.Any(static line => line.Contains("a crash"))));
+        }
+        finally
+        {
+            end.SetResult();
+        }
+
+        await stopping;
     }
 
     [Fact]
