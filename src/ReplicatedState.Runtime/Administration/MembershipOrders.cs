@@ -262,7 +262,10 @@ internal sealed class MembershipOrders(
             if (member.Standing != MemberStanding.Voter || member.Id == leaving.Id)
                 continue;
             voters++;
-            if (Answers(member) && !system.Peers.Any(peer => peer.Id == member.Id && peer.Refusal is not (null or Succession.Drained)))
+
+            // A stall may end soon, and the change itself waits for that.
+            string? refusal = system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal;
+            if (Answers(member) && refusal is null or Succession.Drained or Succession.Stalled)
                 reachable++;
         }
 

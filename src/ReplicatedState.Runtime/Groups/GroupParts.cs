@@ -152,13 +152,14 @@ internal sealed class GroupParts
             Storage);
 
         Time = new LogTime(node, group, view, Core, Machine, space, Reports, Proposals);
-        Report = new LeaderReport(node, group, Core, log, Machine, space, own, Trust, Installation, services.Sender);
+        Report = new LeaderReport(node, group, Core, log, Machine, space, services.Storage, own, Trust, Installation, services.Sender);
         Succession = new Succession(node, view, services.Peers, Core, Reports, waiters);
         Handover = new LogHandover(node, Core, Trust, sentences, Succession);
         CommitWatch = new CommitWatch(node, group, Core, services.Peers);
         Defeats = new Defeats(raft);
         Yielding = new Yielding(
-            node, group, Core, Machine, versions, space, services.Peers, Succession, Loans, Installation, CommitWatch, CatchingUp, Defeats);
+            node, group, Core, Machine, versions, space, services.Storage, services.Peers, Succession, Loans, Installation, CommitWatch,
+            CatchingUp, Defeats);
         Activation = new VersionActivation(node, group, Core, log, Machine, versions, space, Proposals);
         Membership = new MembershipChanges(node, group, Core, Succession, Comparison, Reports);
         Operators = new OperatorRequests(Machine, Loans, Capture, Comparison, Succession, node.Heap, publish);

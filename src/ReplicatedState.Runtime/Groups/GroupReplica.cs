@@ -273,8 +273,7 @@ internal sealed partial class GroupReplica
     private bool Leads => _core.Role == RaftRole.Leader;
 
     /// <summary>A disk that hangs frees no memory, and each group's leader sends a window of its own.</summary>
-    private bool LacksRoomForEntries => _services.Space.IsLow
-        || (_services.Memory.IsTight && _services.Storage.WritingMs > _services.Node.Options.Raft.ElectionTimeoutMinMs);
+    private bool LacksRoomForEntries => _services.Space.IsLow || (_services.Memory.IsTight && _services.Storage.IsStalled);
 
     private void AbandonIfHalted()
     {

@@ -83,6 +83,9 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     /// <summary>For how many milliseconds the present batch has waited for the disk; 0 if there is none. Any thread.</summary>
     public long WritingMs => Math.Max(0, _node.Clock.MonotonicUs - Volatile.Read(ref _writingSinceUs)) / 1000;
 
+    /// <summary>Whether that is longer than any election timeout, so that this node could win no election. Any thread.</summary>
+    public bool IsStalled => WritingMs > _node.Options.Raft.ElectionTimeoutMaxMs;
+
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)
     {

@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Transport;
@@ -19,6 +20,7 @@ internal sealed class LeaderReport(
     GroupLog log,
     GroupMachineSlot machine,
     DiskSpace space,
+    StorageWorker storage,
     OwnHashes own,
     ReplicaTrust trust,
     SnapshotInstallation installation,
@@ -26,6 +28,13 @@ internal sealed class LeaderReport(
 {
     private (RaftId Leader, ulong Term, ReplicaReport Report, long AtMs) _last;
     private long _pauseMs;
+
+    private string Refusal =>
+        node.IsLeaving ? Succession.Stopping
+        : space.Refusal is { } lack ? lack
+        : node.IsDrained ? Succession.Drained
+        : storage.IsStalled ? Succession.Stalled
+        : "";
 
     /// <summary>
     /// Reports each change. What is wrong is repeated steadily, because the leader drops it after a while. Anything else is repeated after
@@ -56,8 +65,7 @@ internal sealed class LeaderReport(
     private ReplicaReport Write(long nowMs)
     {
         string? halted = machine.WhyHalted;
-        string refusal = node.IsLeaving ? Succession.Stopping : space.Refusal ?? (node.IsDrained ? Succession.Drained : "");
-        return new ReplicaReport(group.Id, log.Snapshot.Index, refusal)
+        return new ReplicaReport(group.Id, log.Snapshot.Index, Refusal)
         {
             Standing = halted is null ? trust.ReportedStanding : ReplicaStanding.Quarantined,
             Distrust = halted ?? trust.Sentence,

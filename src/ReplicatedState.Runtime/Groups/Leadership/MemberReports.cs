@@ -94,7 +94,7 @@ internal sealed class MemberReports(long freshMs)
 
     /// <summary>Whether a member refuses entries because its disk is nearly full.</summary>
     public bool LacksSpace(RaftId member, long nowMs) =>
-        RefusalOf(member, nowMs) is not (null or Succession.Drained or Succession.Stopping);
+        RefusalOf(member, nowMs) is not (null or Succession.Drained or Succession.Stopping or Succession.Stalled);
 
     private string? FindLackOfSpace(in CoreStatus status, long nowMs)
     {

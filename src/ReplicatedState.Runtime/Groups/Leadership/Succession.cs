@@ -12,11 +12,14 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed class Succession(
     NodeContext node, ClusterView view, PeerRegistry peers, RaftCore core, MemberReports reports, ProposalWaiters waiters)
 {
-    /// <summary>What a drained member reports as its refusal. Leaders of every release refuse a transfer to a member with one.</summary>
+    /// <summary>What a drained member reports as its refusal. Leaders avoid a member with one, except in the first release.</summary>
     public const string Drained = "it is drained (rsctl node undrain ends that).";
 
     /// <summary>What a member reports while it stops. Otherwise, nodes that stop together would pass leadership back and forth.</summary>
     public const string Stopping = "it is stopping.";
+
+    /// <summary>What a member reports while a write to its log hangs. In an idle group, nothing else shows that.</summary>
+    public const string Stalled = "its disk stalls.";
 
     /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
@@ -133,7 +136,7 @@ internal sealed class Succession(
         string? unfit = WhyUnfit(target);
         if ((unfit ?? WhyNotReady(target)) is { } trouble)
         {
-            isPassing = unfit is null or Stopping; // the report of a stop outlasts a quick restart
+            isPassing = unfit is null or Stopping or Stalled; // the report of a stop outlasts a quick restart
             return $"'{targetName}' can't take over: {trouble}";
         }
 

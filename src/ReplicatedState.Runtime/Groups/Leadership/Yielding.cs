@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 
@@ -18,6 +19,7 @@ internal sealed class Yielding(
     GroupMachineSlot machine,
     GroupVersions versions,
     DiskSpace space,
+    StorageWorker storage,
     PeerRegistry peers,
     Succession succession,
     MachineLoans loans,
@@ -56,7 +58,7 @@ internal sealed class Yielding(
         bool forfeits = node.Options.Raft.Priority > 0 && (IsSuspended(nowMs) || succession.IsBeingRemoved);
 
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
-        core.WaivesPriority = node.IsDrained || space.IsLow || machine.HaltReason is not null || Hangs || LacksVersion
+        core.WaivesPriority = node.IsDrained || space.IsLow || storage.IsStalled || machine.HaltReason is not null || Hangs || LacksVersion
             || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs)
             || forfeits;
         // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.

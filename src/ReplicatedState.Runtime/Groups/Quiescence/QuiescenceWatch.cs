@@ -60,6 +60,7 @@ internal sealed class QuiescenceWatch(GroupServices services, ShardSet shards, G
         || services.Node.IsDrained
         || services.Node.IsStarved
         || services.Space.IsLow
+        || services.Storage.IsStalled
         || services.Memory.IsTight
         || services.LostEntries.HasLostEntries;
 
