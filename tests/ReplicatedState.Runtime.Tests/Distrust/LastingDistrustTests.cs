@@ -10,16 +10,17 @@ public sealed class LastingDistrustTests : IDisposable
     public void Dispose() => DivergingTally.Divergence = 0;
 
     [Fact]
-    public void A_replica_that_keeps_diverging_cuts_its_log_behind_the_leaders_snapshots()
+    public void A_replica_that_keeps_diverging_keeps_eight_times_the_usual_log_behind_the_leaders_snapshot()
     {
-        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { TrailingLogs = 5 });
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { SnapshotThreshold = 6, TrailingLogs = 2 });
         DivergingTally.Divergence = 1;
 
         Write(cluster, commands: 200);
 
         cluster.RunUntil(() => diverging.Group()!.ReadsSnapshotAt is null);
-        Assert.InRange(diverging.Group()!.SnapshotIndex, 20UL, 210UL);
-        Assert.Equal(diverging.Group()!.SnapshotIndex - 4, diverging.Group()!.FirstIndex);
+        Assert.InRange(diverging.Group()!.SnapshotIndex, 100UL, 210UL);
+        Assert.Equal(diverging.Group()!.SnapshotIndex - (8 * 8) - 1, diverging.Group()!.FirstIndex);
     }
 
     [Fact]

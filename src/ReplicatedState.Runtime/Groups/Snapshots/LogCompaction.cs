@@ -40,8 +40,17 @@ internal sealed class LogCompaction(
     private bool _isOrderPostponed;
     private ulong? _unreadable;
 
+    private ulong LongestLog =>
+        Math.Max(1, (ulong)node.Options.Raft.TrailingLogs + (ulong)node.Options.Raft.SnapshotThreshold) * HeldBackTimesMax;
+
     /// <summary>The log is replayed in place of the snapshot at an index, so it stays until there is a newer one.</summary>
     public void OnUnreadable(ulong snapshotIndex) => _unreadable = snapshotIndex;
+
+    /// <summary>
+    /// A replica that keeps diverging takes no snapshot of its own. It keeps a long log, because it may send only entries to a voter that
+    /// lags, and that voter may be the only one that can lead.
+    /// </summary>
+    public void OnReinstalled(ulong snapshotIndex) => CompactBehind(snapshotIndex - Math.Min(snapshotIndex, LongestLog));
 
     /// <summary>A member is sent the newest snapshot.</summary>
     public void OnSending(RaftId member) => _recipients.Add(member);
@@ -112,10 +121,8 @@ internal sealed class LogCompaction(
 
     private ulong HeldForSlow(RaftId member)
     {
-        RaftOptions raft = node.Options.Raft;
-        ulong longest = Math.Max(1, (ulong)raft.TrailingLogs + (ulong)raft.SnapshotThreshold) * HeldBackTimesMax;
         ulong snapshots = space.IsLow ? 0 : _recipients.Contains(member) ? RecipientTimesMax : 1;
-        return Math.Max(longest, backlog.SnapshotInEntries * snapshots);
+        return Math.Max(LongestLog, backlog.SnapshotInEntries * snapshots);
     }
 
     /// <summary>A member that is down may only restart. Entries stay for it while they are less work than a large snapshot.</summary>

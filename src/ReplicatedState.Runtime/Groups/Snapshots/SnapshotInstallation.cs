@@ -143,7 +143,7 @@ internal sealed class SnapshotInstallation(
             node.Log.SnapshotInstalled(group.Id, group.Name, meta.Index, install.From, view.NameOf(install.From));
             trust.OnStateReplaced(meta.Index);
             if (install.IsReinstall)
-                compaction.CompactBehind(meta.Index); // a replica that keeps diverging takes no snapshot of its own
+                compaction.OnReinstalled(meta.Index);
         }
 
         // The members and groups in the system group's snapshot take effect now, because no later entry has to mention them again.
