@@ -21,7 +21,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// over the hash too, so a wrong state would gain a majority that no comparison detects.
 /// </para>
 /// </remarks>
-internal sealed class SnapshotCapture(
+internal sealed partial class SnapshotCapture(
     NodeContext node,
     ClusterGroup group,
     RaftCore core,
@@ -62,7 +62,7 @@ internal sealed class SnapshotCapture(
     private int _sinceReadBack = ReadBackEvery;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
-    public SnapshotTrouble? Trouble => _failures.Trouble;
+    public SnapshotTrouble? Trouble => _failures.Hang ?? _failures.Trouble;
 
     /// <summary>For how many microseconds the machine was paused by the last capture.</summary>
     public long PauseUs { get; private set; }
@@ -230,39 +230,7 @@ internal sealed class SnapshotCapture(
     {
         Release();
         _isUnderWay = false;
-    }
-
-    /// <summary>
-    /// Sends this leader's state to a member in quarantine: the newest snapshot if it reaches far enough, otherwise one that is taken for
-    /// it. That one waits only briefly for its confirmation, because the other voters may be down or in quarantine themselves.
-    /// </summary>
-    public void Provide(RaftId member, ulong atLeast)
-    {
-        if (log.Snapshot.Index >= atLeast)
-            files.Send(mail, member, log.Snapshot, atLeast);
-        else
-            Hasten(atLeast);
-    }
-
-    /// <summary>
-    /// The file of the snapshot at an index is damaged or missing. The state is written again, under the same name if nothing was applied
-    /// since: a member that waits for it may be needed to commit anything.
-    /// </summary>
-    public void OnFileLost(ulong index)
-    {
-        if (index != log.Snapshot.Index)
-            return; // a newer one has replaced it
-        if (_lostIndex != index)
-            node.Log.SnapshotLost(group.Id, group.Name, index);
-        _lostIndex = index;
-        Hasten(index);
-    }
-
-    /// <summary>The file was lost at the start, and the whole log is applied instead.</summary>
-    public void OnReplayed()
-    {
-        confirmation.OnReplayed();
-        OnFileLost(log.Snapshot.Index);
+        _failures.OnEnded();
     }
 
     /// <summary>Other groups go on if this machine hangs. If the disk does, their states would only wait in memory.</summary>
@@ -271,15 +239,6 @@ internal sealed class SnapshotCapture(
         _failures.OnHanging(log.Snapshot.Index, _isCapturing);
         if (_isCapturing)
             turn.Release(_ticket, nowMs);
-    }
-
-    /// <summary>Takes a snapshot that a member waits for, or limits its wait for a confirmation.</summary>
-    private void Hasten(ulong atLeast)
-    {
-        if (_saved is not null)
-            _providedByMs = Math.Min(_providedByMs, core.Clock.MonotonicMs + (2L * node.Options.Raft.ElectionTimeoutMaxMs));
-        else if (machine.Applied >= atLeast)
-            TryRequest();
     }
 
     /// <summary>Whether a newer snapshot has come from the leader meanwhile, or the state isn't trusted any more.</summary>

@@ -16,16 +16,21 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     private int _count;
     private long? _unfittingBytes;
     private long _spaceKnownAtMs;
-    private SnapshotTrouble? _hanging;
+    private (SnapshotTrouble Trouble, bool IsInMachine)? _hang;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
     public SnapshotTrouble? Trouble { get; private set; }
+
+    /// <summary>Why the snapshot under way doesn't end; null if there is none, or it is on time.</summary>
+    public SnapshotTrouble? Hang => _hang?.Trouble;
 
     /// <summary>Until then, only an operator's order begins a snapshot.</summary>
     public long RetryAtMs { get; private set; }
 
     /// <summary>Whether an attempt is due at <see cref="RetryAtMs"/>, however short the log is. Only that ends the trouble.</summary>
     public bool WantsRetry => Trouble is { IsLackOfSpace: false } && node.Options.Advanced.AutoSnapshot;
+
+    private string Subject => $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}'";
 
     /// <summary>A state couldn't be written, or couldn't be read back.</summary>
     public void OnFlawed(ulong index, SnapshotFlaw flaw, long nowMs)
@@ -59,15 +64,18 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     /// <summary>A snapshot doesn't end. The trouble names the last one's index, so that an order for this one goes on waiting.</summary>
     public void OnHanging(ulong lastIndex, bool isInMachine)
     {
-        if (Trouble is not null && ReferenceEquals(Trouble, _hanging))
+        if (_hang?.IsInMachine == isInMachine)
             return;
-        _unfittingBytes = null;
         string cause = isInMachine
             ? "its machine. Look for a query or a property of the state that doesn't return"
             : "the disk. No other instance of the node takes one meanwhile";
-        Report(lastIndex, $"began a snapshot {HangingUs / 60_000_000} min ago, which waits for {cause}. The log grows.");
-        _hanging = Trouble;
+        string sentence = $"{Subject} began a snapshot over {HangingUs / 60_000_000} min ago, which waits for {cause}. The log grows.";
+        _hang = (new SnapshotTrouble(lastIndex, sentence), isInMachine);
+        node.Log.SnapshotFlawed(sentence);
     }
+
+    /// <summary>The snapshot under way has ended, whether it was kept or not.</summary>
+    public void OnEnded() => _hang = null;
 
     /// <summary>Ends the trouble if it was a lack of space, and there is room now.</summary>
     public void ClearIfFitting(long nowMs)
@@ -104,10 +112,7 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
 
     private void Report(ulong index, string predicate)
     {
-        Trouble = new SnapshotTrouble(index, $"Group {group.Id} ('{group.Name}') on '{node.Options.Name}' {predicate}")
-        {
-            IsLackOfSpace = _unfittingBytes is not null,
-        };
+        Trouble = new SnapshotTrouble(index, $"{Subject} {predicate}") { IsLackOfSpace = _unfittingBytes is not null };
         node.Log.SnapshotFlawed(Trouble.Sentence);
     }
 }
