@@ -4,15 +4,20 @@ namespace ReplicatedState.Client;
 /// Provides the content of some files, and reads them again after they changed. So certificates and keys can be renewed while the process
 /// runs. Safe for concurrent use.
 /// </summary>
+/// <remarks>A mount may hang. So a thread of its own reads the files, and callers wait for it only for a while.</remarks>
 internal class ReloadedFiles<T>
+    where T : class
 {
+    private const int WaitMsMax = 3000;
     private readonly TimeSpan _checkInterval = TimeSpan.FromSeconds(1);
     private readonly Lock _gate = new();
     private readonly string[] _paths;
     private readonly Func<T> _read;
     private readonly TimeProvider _time;
     private readonly Action<string>? _onProblem;
-    private T _current;
+    private volatile T _current;
+    private Task _check = Task.CompletedTask;
+    private bool _isSlow;
     private string[] _fingerprints;
     private long _checkedAt;
     private string? _problem;
@@ -37,14 +42,23 @@ internal class ReloadedFiles<T>
         {
             lock (_gate)
             {
-                if (_time.GetElapsedTime(_checkedAt) >= _checkInterval)
-                {
-                    Refresh();
-                    _checkedAt = _time.GetTimestamp();
-                }
-
+                if (_check.IsCompleted && _time.GetElapsedTime(_checkedAt) >= _checkInterval)
+                    Check();
                 return _current;
             }
+        }
+    }
+
+    private void Check()
+    {
+        _check = Task.Factory.StartNew(Refresh, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        bool wasSlow = _isSlow;
+        _isSlow = !_check.Wait(WaitMsMax);
+        _checkedAt = _time.GetTimestamp();
+        if (_isSlow && !wasSlow)
+        {
+            string files = string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
+            _onProblem?.Invoke($"Reading {files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
         }
     }
 

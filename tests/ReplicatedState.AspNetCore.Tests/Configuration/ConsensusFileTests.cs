@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Primitives;
@@ -160,6 +161,29 @@ public sealed class ConsensusFileTests : IDisposable
         provider.Look();
         provider.Look();
         Assert.Equal((4, null), (reloads, provider.Trouble));
+    }
+
+    [SkippableFact]
+    public async Task A_file_that_hangs_blocks_only_one_look()
+    {
+        Skip.If(OperatingSystem.IsWindows(), "A named pipe stands in for the hanging mount.");
+        Write("node.yaml", "consensus: { cluster_id: one }");
+        (ConsensusFileProvider provider, _) = Provided("node.yaml", optional: false);
+        string path = Path.Combine(_root, "node.yaml");
+        File.Delete(path);
+        using (var mkfifo = Process.Start("mkfifo", [path]))
+            await mkfifo.WaitForExitAsync();
+        Task first = Task.Factory.StartNew(provider.Look, TaskCreationOptions.LongRunning);
+
+        // Opening a pipe waits for its other end, so the first look is under way afterwards.
+        using (new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete))
+        {
+            await Task.Run(provider.Look).WaitAsync(TimeSpan.FromSeconds(30));
+            Assert.False(first.IsCompleted);
+            File.Delete(path);
+        }
+
+        await first;
     }
 
     [Theory]

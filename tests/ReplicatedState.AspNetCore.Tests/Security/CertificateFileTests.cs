@@ -82,6 +82,33 @@ public sealed class CertificateFileTests : IDisposable
         Assert.Same(first, touched);
     }
 
+    [Fact]
+    public async Task Files_that_hang_are_reported_once_and_the_content_from_before_stays_in_use()
+    {
+        string file = _authority.Issue("node.pem", ["n1"]);
+        using var mount = new ManualResetEventSlim(initialState: true);
+        (var time, var problems, int reads) = (new FakeTimeProvider(), new List<string>(), 0);
+        var files = new ReloadedFiles<string>([file], Read, time, problems.Add);
+        _authority.Issue("node.pem", ["n2"]);
+        mount.Reset();
+
+        for (int i = 0; i < 5; i++)
+        {
+            time.Advance(TimeSpan.FromSeconds(2));
+            Assert.Equal("read 1", await Task.Run(() => files.Current).WaitAsync(TimeSpan.FromSeconds(30)));
+        }
+
+        Assert.Contains($"Reading {file} takes more than", Assert.Single(problems), StringComparison.Ordinal);
+        mount.Set();
+        await Eventually.HoldsAsync("the new content", () => Task.FromResult(files.Current == "read 2"), static () => "");
+
+        string Read()
+        {
+            mount.Wait();
+            return $"read {Interlocked.Increment(ref reads)}";
+        }
+    }
+
     [SkippableFact]
     public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
     {

@@ -46,10 +46,17 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
     /// <summary>Compares the file with what was read, and uses a change that is the same as at the last look.</summary>
     internal void Look()
     {
-        lock (_gate)
+        // The timer doesn't wait for the last look. On a mount that hangs, each one would block another thread of the pool.
+        if (!_gate.TryEnter())
+            return;
+        try
         {
             if (!TryUseChange())
                 return;
+        }
+        finally
+        {
+            _gate.Exit();
         }
 
         try
