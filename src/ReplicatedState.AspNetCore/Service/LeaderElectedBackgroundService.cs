@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Service;
+using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.AspNetCore;
 
@@ -32,7 +33,7 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
         ArgumentNullException.ThrowIfNull(consensus);
         ArgumentNullException.ThrowIfNull(logger);
         _consensus = consensus;
-        _logger = logger;
+        _logger = new TolerantLogger(logger);
     }
 
     /// <summary>How long to wait after an exception before the work is begun again; 5 s unless it is overridden.</summary>

@@ -30,8 +30,7 @@ internal readonly struct CallSpan(Activity? activity, string? traceParent) : IDi
             return new CallSpan(null, current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? current.Id : null);
         if (!isSampled)
             return new CallSpan(null, Tracing.NotSampled);
-        Activity? call = Tracing.Source.StartActivity("call", ActivityKind.Client);
-        call?.SetTag(Tracing.KindTag, kind).SetTag(Tracing.GroupTag, machine);
+        Activity? call = TryStart()?.SetTag(Tracing.KindTag, kind).SetTag(Tracing.GroupTag, machine);
         return new CallSpan(call, call is { Recorded: true, IdFormat: ActivityIdFormat.W3C } ? call.Id : Tracing.NotSampled);
     }
 
@@ -46,7 +45,29 @@ internal readonly struct CallSpan(Activity? activity, string? traceParent) : IDi
     }
 
     /// <inheritdoc/>
-    public void Dispose() => activity?.Dispose();
+    public void Dispose()
+    {
+        try
+        {
+            activity?.Dispose();
+        }
+        catch (Exception)
+        {
+            // A listener's exception would replace the result of a command that has run.
+        }
+    }
+
+    private static Activity? TryStart()
+    {
+        try
+        {
+            return Tracing.Source.StartActivity("call", ActivityKind.Client);
+        }
+        catch (Exception)
+        {
+            return null; // a listener that throws loses its span, as on a node
+        }
+    }
 
     private static bool IsDecidedElsewhere(Activity? activity)
     {

@@ -20,7 +20,7 @@ public sealed class TraceTests : IDisposable
             if (span.GetTagItem("replicatedstate.group") is not Machine)
                 return;
             _spans.Enqueue(span);
-            if (_throws && span.OperationName != "call")
+            if (_throws)
                 throw new InvalidOperationException("The exporter is broken.");
         },
     });

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Reflection;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Health;
@@ -84,6 +85,21 @@ public sealed class LeaderElectedBackgroundServiceTests
 
         await work.StopAsync(CancellationToken.None);
 
+        Assert.True(work.ExecuteTask!.IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public async Task Work_begins_again_although_its_failure_cannot_be_logged()
+    {
+        var events = new ConcurrentQueue<string>();
+        await using var node = new ObservedNode("n1") { Log = { ThrowsAt = "failed as the leader" } };
+        await node.StartAsync();
+        using var work = new Work(node.Consensus, "n1", events, node.Log);
+
+        await work.StartAsync(CancellationToken.None);
+
+        await node.HoldsAsync("the work", () => Task.FromResult(events.Contains($"n1 works {node.Consensus.Term}")));
+        await work.StopAsync(CancellationToken.None);
         Assert.True(work.ExecuteTask!.IsCompletedSuccessfully);
     }
 
@@ -197,8 +213,8 @@ public sealed class LeaderElectedBackgroundServiceTests
         }
     }
 
-    private sealed class Work(IConsensusService consensus, string name, ConcurrentQueue<string> events)
-        : LeaderElectedBackgroundService(consensus, NullLogger.Instance)
+    private sealed class Work(IConsensusService consensus, string name, ConcurrentQueue<string> events, ILogger? logger = null)
+        : LeaderElectedBackgroundService(consensus, logger ?? NullLogger.Instance)
     {
         private readonly IConsensusService _consensus = consensus;
         private long _failedIn;
