@@ -21,6 +21,7 @@ internal sealed partial class BackupSchedule(
     private const long LookMsMin = 250;
     private const long LookMsMax = 5000;
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PatienceMin = TimeSpan.FromMinutes(30);
 
     private readonly BackupSection _options = configuration.Options.Backup;
     private readonly IBackupTarget? _target = TargetOf(configuration.Options.Backup, registered);
@@ -40,7 +41,7 @@ internal sealed partial class BackupSchedule(
     public bool IsFailing => _isFailing;
 
     /// <summary>How long an attempt may take. It doubles when that wasn't enough, so that a slow target succeeds in the end.</summary>
-    internal TimeSpan Patience { get; set; } = TimeSpan.FromMinutes(30);
+    internal TimeSpan Patience { get; set; } = PatienceMin;
 
     /// <summary>The pause after a failure, unless the interval is shorter.</summary>
     internal long RepeatMs { get; set; } = 60_000;
@@ -83,7 +84,7 @@ internal sealed partial class BackupSchedule(
 
     /// <summary>
     /// Reports and cancels an attempt that takes too long. If the target ignores that, as a hung mount does, no second attempt begins: each
-    /// would hold a thread and the log.
+    /// would hold a thread and the snapshots.
     /// </summary>
     private async Task AttemptAsync(IBackupTarget target, CancellationToken stoppingToken)
     {
@@ -95,7 +96,7 @@ internal sealed partial class BackupSchedule(
         {
             _isFailing = true;
             LogFailed($"It hasn't ended within {Patience.TotalMinutes:0.#} minutes, and is cancelled. Does the target hang?");
-            Patience = TimeSpan.FromTicks(Math.Min(2 * Patience.Ticks, TimeSpan.TicksPerDay));
+            Patience = Doubled(Patience);
         }
 
         if (!look.IsCompleted)
@@ -104,8 +105,11 @@ internal sealed partial class BackupSchedule(
         await look.ConfigureAwait(false);
     }
 
+    private static TimeSpan Doubled(TimeSpan time) => TimeSpan.FromTicks(Math.Min(2 * time.Ticks, TimeSpan.TicksPerDay));
+
     private async Task LookAsync(IBackupTarget target, CancellationToken cancellationToken)
     {
+        long beganMs = clock.MonotonicMs;
         if (node.Status is not { WaitReason: null, Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status
             || status.Groups.Any(static group => group.Leader.IsNone))
             return;
@@ -131,6 +135,8 @@ internal sealed partial class BackupSchedule(
             own.Add(await SaveAsync(target, catalog, cancellationToken).ConfigureAwait(false));
             OnNewest(own[^1].Summary!);
             await PruneAsync(target, catalog, own, cancellationToken).ConfigureAwait(false);
+            TimeSpan ample = Doubled(TimeSpan.FromMilliseconds(clock.MonotonicMs - beganMs));
+            Patience = ample > PatienceMin ? ample : PatienceMin;
         }
     }
 
@@ -152,6 +158,8 @@ internal sealed partial class BackupSchedule(
         using (Backup backup = await cluster.Within(ClusterChanges.SnapshotTimeout)
             .OpenBackupWithLogAsync(allowStale: false, cancellationToken).ConfigureAwait(false))
         {
+            // A target that hangs ignores the token, and the log would grow until it answers.
+            using CancellationTokenRegistration release = cancellationToken.Register(backup.ReleaseLog);
             (name, step) = (backup.Summary.FileName, $"writing {backup.Length} bytes");
             await target.WriteAsync(name, file => backup.WriteToAsync(file, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
@@ -178,14 +186,25 @@ internal sealed partial class BackupSchedule(
         BackupSummary newest = own[^1].Summary!;
         // This node's clock may be far ahead. Log time is the median of the voters' clocks, but stands still without commands.
         long logMs = node.Status.Members.Count > 1 ? newest.Groups.Max(static group => group.LastMs) : clock.WallMs;
+        (string Name, Exception Cause)? refused = null;
         foreach (ListedBackup expired in
             await catalog.FindExpiredAsync(own, clock.WallMs - retentionMs, keep: 1, cancellationToken).ConfigureAwait(false))
         {
             if (expired.Summary!.SavedAtMs >= logMs - retentionMs && newest.IsAheadOf(expired.Summary))
                 continue;
-            await target.DeleteAsync(expired.Name, cancellationToken).ConfigureAwait(false);
-            LogDeleted(expired.Name);
+            try
+            {
+                await target.DeleteAsync(expired.Name, cancellationToken).ConfigureAwait(false);
+                LogDeleted(expired.Name);
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                refused ??= (expired.Name, failure); // one file that is on hold must not keep all later ones
+            }
         }
+
+        if (refused is var (name, cause))
+            throw new IOException($"It is saved, but the expired {name} can't be deleted: {cause.Message}", cause);
     }
 
     [LoggerMessage(210, LogLevel.Information, "Saved the backup {Name}: {Bytes} bytes in {Milliseconds} ms")]

@@ -41,6 +41,13 @@ internal sealed class BackupBuilder(
         _holdsLog = true;
     }
 
+    /// <summary>Ends <see cref="HoldLog"/>. Any thread.</summary>
+    public void ReleaseLog()
+    {
+        if (Interlocked.Exchange(ref _holdsLog, false))
+            node.ReleaseLog();
+    }
+
     /// <summary>Refuses a group whose machine answers nothing here, unless its state is only in doubt, which mostly ends soon.</summary>
     public void RefuseLastingHalt(GroupId group)
     {
@@ -131,8 +138,7 @@ internal sealed class BackupBuilder(
 
     public void Dispose()
     {
-        if (Interlocked.Exchange(ref _holdsLog, false))
-            node.ReleaseLog();
+        ReleaseLog();
         foreach (IStorageFile file in _files.Values)
             file.Dispose();
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Scheduling;
 
@@ -13,7 +14,7 @@ namespace ReplicatedState.Runtime.Recovery;
 public sealed class Backup : IDisposable
 {
     private readonly IEnumerable<ReadOnlyMemory<byte>> _pieces;
-    private readonly IDisposable _source;
+    private readonly BackupBuilder _source;
 
     internal Backup(
         BackupSummary summary,
@@ -21,7 +22,7 @@ public sealed class Backup : IDisposable
         IEnumerable<ReadOnlyMemory<byte>> parts,
         EncryptionKey? key,
         IEntropy entropy,
-        IDisposable source)
+        BackupBuilder source)
     {
         (Summary, _source) = (summary, source);
         byte[] table = BackupFormat.Frame(BackupFormat.Bare, header.Encode());
@@ -47,6 +48,9 @@ public sealed class Backup : IDisposable
 
     /// <summary>Closes the snapshots, and lets the node compact its log.</summary>
     public void Dispose() => _source.Dispose();
+
+    /// <summary>Lets the node compact its log, after which writing may fail. Unlike <see cref="Dispose"/>, for any thread.</summary>
+    internal void ReleaseLog() => _source.ReleaseLog();
 
     /// <summary>Writes the file, and is cancelled if the destination doesn't take a piece within a time.</summary>
     internal async Task WriteToAsync(Stream destination, TimeSpan patience, CancellationToken cancellationToken)

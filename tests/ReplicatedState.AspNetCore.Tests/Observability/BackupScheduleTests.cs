@@ -105,6 +105,46 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_write_that_hangs_releases_the_log_when_its_time_is_up_and_a_success_shortens_that_time_again()
+    {
+        var target = new TroubledFolder(_folder) { Mount = new TaskCompletionSource() };
+        await using WebApplication host = HostWith(target);
+        BackupSchedule schedule = host.Services.GetRequiredService<BackupSchedule>();
+        (schedule.Patience, schedule.RepeatMs) = (TimeSpan.FromSeconds(2), 250);
+        await host.StartAsync();
+        NodeContext node = host.Services.GetRequiredService<ReplicatedNode>().RunningParts.Node;
+
+        await target.IsWriting.Task;
+        await Eventually.HoldsAsync("the log's release", () => Task.FromResult(schedule.IsFailing && !node.IsLogHeld), static () => "");
+
+        schedule.Patience = TimeSpan.FromDays(1);
+        target.Mount.SetResult();
+        await Eventually.HoldsAsync("a backup", () => Task.FromResult(schedule.Patience == TimeSpan.FromMinutes(30)), static () => "");
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task An_expired_backup_that_cannot_be_deleted_is_reported_and_keeps_no_other()
+    {
+        var target = new TroubledFolder(_folder);
+        await using var node = new ObservedNode("n1") { AddServices = services => services.AddSingleton<IBackupTarget>(target) };
+        Schedule(node);
+        await node.StartAsync();
+        string first = await SavesAsync(node);
+        target.Immutable = Path.GetFileName(first);
+        Pass(2, node);
+        await SavesAsync(node);
+
+        Pass(8, node);
+        string third = await SavesAsync(node);
+
+        await node.ShowsAsync("backup_failing", 1);
+        Assert.Equal([first, third], Files());
+        await node.HoldsAsync("the message", () => Task.FromResult(
+            node.Log.Messages.Any(line => line.Contains($"It is saved, but the expired {target.Immutable} can't be deleted"))));
+    }
+
+    [Fact]
     public async Task The_pause_doubles_while_the_target_refuses_the_backups()
     {
         const int ClockStepMs = 20;
@@ -185,6 +225,33 @@ public sealed class BackupScheduleTests : IDisposable
         public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => throw new IOException();
 
         public Task DeleteAsync(string name, CancellationToken cancellationToken) => throw new IOException();
+    }
+
+    private sealed class TroubledFolder(string path) : IBackupTarget
+    {
+        private readonly FolderBackupTarget _folder = new(path);
+
+        /// <summary>Writes wait for this, and ignore their token meanwhile.</summary>
+        public TaskCompletionSource? Mount { get; init; }
+
+        public TaskCompletionSource IsWriting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public string? Immutable { get; set; }
+
+        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken) => _folder.ListAsync(cancellationToken);
+
+        public async Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
+        {
+            IsWriting.TrySetResult();
+            await (Mount?.Task ?? Task.CompletedTask);
+            await _folder.WriteAsync(name, write, cancellationToken);
+        }
+
+        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) =>
+            _folder.OpenReadAsync(name, cancellationToken);
+
+        public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
+            name == Immutable ? throw new UnauthorizedAccessException("It is on hold.") : _folder.DeleteAsync(name, cancellationToken);
     }
 
     private sealed class FullTarget : IBackupTarget
