@@ -17,13 +17,12 @@ internal sealed partial class DiscoveryLoops(
     private const int AddressesMax = 256;
 
     private const string Registration = "registration";
-    private const string Entries = "entries";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<string, string> _failures = new();
-    private readonly ConcurrentDictionary<string, RecentReasons> _logged = new();
+    private readonly ConcurrentDictionary<string, (string Reason, RecentReasons Logged)> _failures = new();
+    private volatile string[] _ignored = [];
 
     public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
     {
@@ -78,10 +77,9 @@ internal sealed partial class DiscoveryLoops(
             throw new InvalidDataException($"it lists {listed.Count} addresses, more than {AddressesMax}: check discovery.service_name");
         ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(IsAddress);
         string[] invalid = [.. entries[false].Where(static entry => entry.Length > 0 && entry[0] != '#').Distinct()];
-        if (invalid.Length == 0)
-            _failures.TryRemove(Entries, out _);
-        else if (IsNews(Entries, $"'{string.Join("', '", invalid)}'"))
+        if (!invalid.SequenceEqual(_ignored))
             Array.ForEach(invalid, entry => LogIgnored(options.Type, entry));
+        _ignored = invalid;
         Remark();
         return [.. entries[true]];
     }
@@ -92,8 +90,8 @@ internal sealed partial class DiscoveryLoops(
         lock (_failures)
         {
             book.Remark = $" in {Source}"
-                + (_failures.TryGetValue(Entries, out string? invalid) ? $"; it ignored what is no host:port: {invalid}" : "")
-                + (_failures.TryGetValue(Registration, out string? reason) ? $"; this node's registration fails: {reason}" : "");
+                + (_ignored is { Length: > 0 } ignored ? $"; it ignored what is no host:port: '{string.Join("', '", ignored)}'" : "")
+                + (_failures.GetValueOrDefault(Registration).Reason is { } reason ? $"; this node's registration fails: {reason}" : "");
         }
     }
 
@@ -145,27 +143,20 @@ internal sealed partial class DiscoveryLoops(
         string reason = failure is TimeoutRejectedException or OperationCanceledException
             ? "the provider didn't answer in time"
             : failure.Message.TrimEnd('.');
-        _failures[call] = reason;
+        RecentReasons logged = _failures.GetValueOrDefault(call).Logged ?? new RecentReasons();
+        _failures[call] = (reason, logged);
 
         // Each retry goes to the provider's next server, which the reason names.
-        if (_logged.GetOrAdd(call, static _ => new RecentReasons()).Add(reason))
+        if (logged.Add(reason))
             LogFailed(options.Type, call, reason);
         Remark();
         return reason;
-    }
-
-    private bool IsNews(string call, string reason)
-    {
-        bool isNews = _failures.GetValueOrDefault(call) != reason;
-        _failures[call] = reason;
-        return isNews;
     }
 
     private void Succeeded(string call)
     {
         if (!_failures.TryRemove(call, out _))
             return;
-        _logged.TryRemove(call, out _);
         LogRecovered(options.Type, call);
         Remark();
     }
