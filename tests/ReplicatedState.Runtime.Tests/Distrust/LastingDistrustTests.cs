@@ -23,6 +23,35 @@ public sealed class LastingDistrustTests : IDisposable
         Assert.Equal(diverging.Group()!.SnapshotIndex - (8 * 8) - 1, diverging.Group()!.FirstIndex);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_gives_that_log_up_when_its_disk_is_nearly_full(bool restarts)
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { SnapshotThreshold = 6, TrailingLogs = 2 });
+        diverging.Kill();
+        diverging.Options = diverging.Options with { Storage = diverging.Options.Storage with { LowSpaceBytes = 1000 } };
+        diverging.Start();
+        DivergingTally.Divergence = 1;
+        Write(cluster, commands: 200);
+        cluster.RunUntil(() => diverging.Group()!.ReadsSnapshotAt is null);
+        Assert.True(diverging.Group()!.FirstIndex < diverging.Group()!.SnapshotIndex - 60);
+
+        diverging.Space.Free = 999;
+        if (restarts)
+        {
+            diverging.Kill();
+            diverging.Start();
+        }
+
+        cluster.RunUntil(() => diverging.Group() is { } group && group.FirstIndex > group.SnapshotIndex);
+        Assert.NotNull(diverging.Group()!.Quarantine);
+        (diverging.Space.Free, DivergingTally.Divergence) = (null, 0);
+        Write(cluster, commands: 20);
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is null, withinMs: 60_000);
+    }
+
     [Fact]
     public void The_leader_logs_its_verdict_once_although_the_replica_cannot_end_its_quarantine()
     {

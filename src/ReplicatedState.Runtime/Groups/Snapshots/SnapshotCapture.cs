@@ -73,13 +73,18 @@ internal sealed partial class SnapshotCapture(
     private bool IsPossible => !apply.IsSuspended && machine.IsFilled && machine.HaltReason is null
         && (machine.Applied > log.Snapshot.Index || machine.Applied == _lostIndex);
 
+    /// <summary>
+    /// Until a snapshot has been read, the log behind it may be the only copy of the state. A replica that is only distrusted keeps its log
+    /// for voters that lag, until that fills the disk: then it could receive no state any more.
+    /// </summary>
+    private bool MayCompact => !apply.IsSuspended && (machine.HaltReason is null || (schedule.IsSpaceLow && machine.WhyHalted is null));
+
     private bool IsReadBackDue => Trouble is not null || backlog.SnapshotBytes <= ReadBackAlwaysBytes || _sinceReadBack >= ReadBackEvery;
 
     /// <summary>Requests a snapshot if one is due. See <see cref="SnapshotTiming"/>.</summary>
     public void RequestIfDue(long nowMs)
     {
-        // Until a snapshot has been read, the log behind it may be the only copy of the state.
-        if ((!_isUnderWay || _saved is not null) && machine.HaltReason is null && !apply.IsSuspended)
+        if ((!_isUnderWay || _saved is not null) && MayCompact)
             compaction.RepeatIfDue(nowMs);
         _failures.ClearIfFitting(nowMs);
         if (_isUnderWay && _saved is null && node.Clock.MonotonicUs - _beganUs >= SnapshotFailures.HangingUs)
