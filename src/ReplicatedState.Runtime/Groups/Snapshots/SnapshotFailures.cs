@@ -68,7 +68,7 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
             return;
         string cause = isInMachine
             ? "its machine. Look for a query or a property of the state that doesn't return"
-            : "the disk. No other instance of the node takes one meanwhile";
+            : "the disk, or for a constructor or setter that reads the state back. No other instance of the node takes one meanwhile";
         string sentence = $"{Subject} began a snapshot over {HangingUs / 60_000_000} min ago, which waits for {cause}. The log grows.";
         _hang = (new SnapshotTrouble(lastIndex, sentence), isInMachine);
         node.Log.SnapshotFlawed(sentence);
