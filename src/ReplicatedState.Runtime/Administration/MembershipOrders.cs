@@ -264,8 +264,8 @@ internal sealed class MembershipOrders(
             voters++;
 
             // A stall may end soon, and the change itself waits for that.
-            string? refusal = system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal;
-            if (Answers(member) && refusal is null or Succession.Drained or Succession.Stalled)
+            RefusalKind refusal = Refusals.KindOf(system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal);
+            if (Answers(member) && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
                 reachable++;
         }
 

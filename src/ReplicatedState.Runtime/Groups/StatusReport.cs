@@ -134,8 +134,7 @@ internal sealed class StatusReport(
                 ClockSkewMs = time.SkewOf(member),
                 SilenceMs = reports.SilenceOf(member, nowMs),
                 Refusal = progress.HasLostEntries ? LostEntriesSentence : reports.RefusalOf(member, nowMs),
-                IsStuck = reports.RefusalOf(member, nowMs) is not (null or Succession.Drained)
-                    || (progress.Match < status.Last.Index && !core.HasCaughtUp(member)),
+                IsStuck = !reports.TakesEntries(member, nowMs) || (progress.Match < status.Last.Index && !core.HasCaughtUp(member)),
                 Distrust = reports.Of(member) is { Distrust: { Length: > 0 } distrust } ? distrust : null,
             });
         }

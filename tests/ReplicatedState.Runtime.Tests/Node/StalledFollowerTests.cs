@@ -76,6 +76,26 @@ public sealed class StalledFollowerTests
         cluster.RunUntil(() => stalled.Leads());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_leader_stays_if_the_only_other_voter_has_a_sync_that_hangs(bool isDrained)
+    {
+        TestCluster cluster = LedByTheFirst(instances: 2);
+        (TestNode leader, TestNode stalled) = (cluster.Nodes[0], cluster.Nodes[1]);
+        cluster.Nodes[2].Kill();
+        new ClusterAdmin(stalled.Running!).SetDrained(isDrained);
+
+        DuringASync(cluster, stalled, () =>
+        {
+            cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
+            TestNode.Inspection transfer = leader.Carry(GroupOperationKind.TransferLeadership, machine: "other1");
+            cluster.RunFor(4 * TestCluster.Raft.ElectionTimeoutMaxMs);
+            Assert.True(leader.Leads("other1"));
+            Assert.Equal($"'{stalled.Name}' can't take over: its disk stalls.", transfer.Refusal);
+        });
+    }
+
     [Fact]
     public void Commands_wait_while_a_sync_hangs_that_the_majority_needs()
     {

@@ -29,11 +29,12 @@ internal sealed class LeaderReport(
     private (RaftId Leader, ulong Term, ReplicaReport Report, long AtMs) _last;
     private long _pauseMs;
 
+    /// <summary>A report has room for one. A drain comes last, because a leader counts on a drained member to store entries.</summary>
     private string Refusal =>
-        node.IsLeaving ? Succession.Stopping
+        node.IsLeaving ? Refusals.Stopping
         : space.Refusal is { } lack ? lack
-        : node.IsDrained ? Succession.Drained
-        : storage.IsStalled ? Succession.Stalled
+        : storage.IsStalled ? Refusals.Stalled
+        : node.IsDrained ? Refusals.Drained
         : "";
 
     /// <summary>

@@ -92,9 +92,14 @@ internal sealed class MemberReports(long freshMs)
     /// <summary>Why a member takes no entries or no leadership; null if it takes both, as far as known.</summary>
     public string? RefusalOf(RaftId member, long nowMs) => FreshOf(member, nowMs) is { Refusal.Length: > 0 } report ? report.Refusal : null;
 
+    /// <summary>The kind of <see cref="RefusalOf"/>.</summary>
+    public RefusalKind RefusalKindOf(RaftId member, long nowMs) => Refusals.KindOf(RefusalOf(member, nowMs));
+
+    /// <summary>Whether a member can be counted on to store entries, as far as it has reported.</summary>
+    public bool TakesEntries(RaftId member, long nowMs) => RefusalKindOf(member, nowMs) is RefusalKind.None or RefusalKind.Drained;
+
     /// <summary>Whether a member refuses entries because its disk is nearly full.</summary>
-    public bool LacksSpace(RaftId member, long nowMs) =>
-        RefusalOf(member, nowMs) is not (null or Succession.Drained or Succession.Stopping or Succession.Stalled);
+    public bool LacksSpace(RaftId member, long nowMs) => RefusalKindOf(member, nowMs) == RefusalKind.LowSpace;
 
     private string? FindLackOfSpace(in CoreStatus status, long nowMs)
     {

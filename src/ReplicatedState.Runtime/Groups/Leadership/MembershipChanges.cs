@@ -76,7 +76,7 @@ internal sealed class MembershipChanges(
         return _probe.Index;
     }
 
-    private bool TakesEntries(RaftId member) => reports.RefusalOf(member, core.Clock.MonotonicMs) is null or Succession.Drained;
+    private bool TakesEntries(RaftId member) => reports.TakesEntries(member, core.Clock.MonotonicMs);
 
     private bool Replicates(RaftId member) =>
         core.HasCaughtUp(member) && core.ProgressOf(member) is { State: ProgressState.Replicate, RecentlyActive: true };

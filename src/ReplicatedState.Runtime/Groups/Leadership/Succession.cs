@@ -12,15 +12,6 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed class Succession(
     NodeContext node, ClusterView view, PeerRegistry peers, RaftCore core, MemberReports reports, ProposalWaiters waiters)
 {
-    /// <summary>What a drained member reports as its refusal. Leaders avoid a member with one, except in the first release.</summary>
-    public const string Drained = "it is drained (rsctl node undrain ends that).";
-
-    /// <summary>What a member reports while it stops. Otherwise, nodes that stop together would pass leadership back and forth.</summary>
-    public const string Stopping = "it is stopping.";
-
-    /// <summary>What a member reports while a write to its log hangs. In an idle group, nothing else shows that.</summary>
-    public const string Stalled = "its disk stalls.";
-
     /// <summary>A successor that keeps up within three heartbeats is preferred. One that lags by an election timeout is refused.</summary>
     private readonly ApplyLag _slightLag = new(3L * node.Options.Raft.HeartbeatIntervalMs);
     private readonly ApplyLag _graveLag = new(node.Options.Raft.ElectionTimeoutMaxMs);
@@ -85,7 +76,8 @@ internal sealed class Succession(
     /// </summary>
     public bool HandOver(string reason) => core.Role == RaftRole.Leader
         && Note(
-            StepDownToServing(core.Clock.MonotonicMs) || StepDownToLeastBehind() || StepDown(IsUndrained) || core.StepDown(Stays), reason);
+            StepDownToServing(core.Clock.MonotonicMs) || StepDownToLeastBehind() || StepDown(IsUndrained) || core.StepDown(CanCampaign),
+            reason);
 
     /// <summary>Transfers leadership for a removal. Writes wait each time, so a voter that can't serve is tried ever more rarely.</summary>
     public void HandOverForRemoval(long nowMs)
@@ -125,7 +117,7 @@ internal sealed class Succession(
         if (targetName is null && AnyVoterStays() && !core.Status.Configuration.Voters.Any(IsTrustedSuccessor))
             return "The other voters that answer are halted or in quarantine.";
         if (targetName is null)
-            return HandOver(Reason) ? null : "No other voter is near enough to take over.";
+            return HandOver(Reason) ? null : WhyNoSuccessor(out isPassing);
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
         if (target.IsNone)
             return $"The cluster has no member '{targetName}'.";
@@ -136,7 +128,7 @@ internal sealed class Succession(
         string? unfit = WhyUnfit(target);
         if ((unfit ?? WhyNotReady(target)) is { } trouble)
         {
-            isPassing = unfit is null or Stopping or Stalled; // the report of a stop outlasts a quick restart
+            isPassing = unfit is null or Refusals.Stopping or Refusals.Stalled; // the report of a stop outlasts a quick restart
             return $"'{targetName}' can't take over: {trouble}";
         }
 
@@ -191,7 +183,7 @@ internal sealed class Succession(
         int storing = 0;
         foreach (RaftId voter in core.Status.Configuration.Voters)
         {
-            if (voter != node.Identity.RaftId && reports.IsAround(voter, nowMs) && reports.RefusalOf(voter, nowMs) is null or Drained)
+            if (voter != node.Identity.RaftId && reports.IsAround(voter, nowMs) && reports.TakesEntries(voter, nowMs))
                 storing++;
         }
 
@@ -221,8 +213,15 @@ internal sealed class Succession(
     }
 
     private bool StepDown(Predicate<RaftId> canLead) =>
-        core.StepDown(voter => Stays(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
-        || core.StepDown(voter => Stays(voter) && canLead(voter));
+        core.StepDown(voter => CanCampaign(voter) && canLead(voter) && _slightLag.KeepsUp(voter))
+        || core.StepDown(voter => CanCampaign(voter) && canLead(voter));
+
+    private string WhyNoSuccessor(out bool isPassing)
+    {
+        RaftId stalled = core.Status.Configuration.Voters.FirstOrDefault(voter => Stays(voter) && !CanCampaign(voter));
+        isPassing = !stalled.IsNone;
+        return isPassing ? $"'{view.NameOf(stalled)}' can't take over: {Refusals.Stalled}" : "No other voter is near enough to take over.";
+    }
 
     private string? WhyNotReady(RaftId member) =>
         !IsConnected(member) ? "it doesn't answer."
@@ -235,7 +234,12 @@ internal sealed class Succession(
     private bool IsConnected(RaftId member) => peers.Find(member) is { IsConnected: true };
 
     /// <summary>The core counts a voter as active for up to an election timeout after it has gone.</summary>
-    private bool Stays(RaftId voter) => IsConnected(voter) && reports.RefusalOf(voter, core.Clock.MonotonicMs) != Stopping;
+    private bool Stays(RaftId voter) => IsConnected(voter) && RefusalOf(voter) != RefusalKind.Stopping;
+
+    /// <summary>A stalled voter would enter a term that it can't store. It then answers no heartbeats, which a majority may need.</summary>
+    private bool CanCampaign(RaftId voter) => Stays(voter) && RefusalOf(voter) != RefusalKind.Stalled;
+
+    private RefusalKind RefusalOf(RaftId member) => reports.RefusalKindOf(member, core.Clock.MonotonicMs);
 
     private bool AnyVoterStays()
     {
@@ -250,7 +254,7 @@ internal sealed class Succession(
 
     private bool IsTrustedSuccessor(RaftId voter) => voter != node.Identity.RaftId && Stays(voter) && reports.IsTrusted(voter);
 
-    private bool IsUndrained(RaftId voter) => reports.RefusalOf(voter, core.Clock.MonotonicMs) != Drained;
+    private bool IsUndrained(RaftId voter) => RefusalOf(voter) != RefusalKind.Drained;
 
     private bool IsFit(RaftId voter, bool mustTakeEntries, long nowMs) =>
         reports.StandingOf(voter) == ReplicaStanding.Trusted
