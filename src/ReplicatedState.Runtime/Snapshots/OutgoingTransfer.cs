@@ -55,7 +55,7 @@ internal sealed class OutgoingTransfer(
     /// <summary>How long it took to check the file before it was offered.</summary>
     public long CheckMs { get; init; }
 
-    /// <summary>The pause after an offer in vain. Each offer reads the whole file, which may take a tenth of the worker's time.</summary>
+    /// <summary>The pause before the whole file is checked again in vain, which may take a tenth of the worker's time.</summary>
     public long RestMs => 9 * CheckMs;
 
     /// <summary>When the progress was last logged. At first, when the transfer began.</summary>

@@ -25,7 +25,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
     private readonly TransferRate _rate = new(node.Options.Transport.SnapshotBytesPerSecond);
     private readonly List<Request> _waiting = [];
     private readonly List<OutgoingTransfer> _transfers = [];
-    private readonly Dictionary<(GroupId Group, RaftId To), (string Reason, long UntilMs)> _refusals = [];
+    private readonly Dictionary<(GroupId Group, RaftId To), Refusal> _refusals = [];
     private ulong _number = node.BootId;
     private byte[] _chunk = [];
     private long _pumpedAtMs;
@@ -66,7 +66,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
 
                 // A follower that had the file already may still be reading an older one. Then it drops this one, and gets another offer.
                 if (!transfer.WasAnswered && HasQuorumWithout(transfer))
-                    _refusals[(message.Group, from)] = ("", now + transfer.RestMs);
+                    _refusals[(message.Group, from)] = new Refusal("", now + transfer.RestMs);
                 End(transfer, arrived: true);
                 break;
             case SnapshotMessageKind.Refused:
@@ -120,7 +120,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
 
     private bool IsTurnOf(Request request, long nowMs)
     {
-        if (_refusals.TryGetValue((request.Client.Id, request.To), out (string, long UntilMs) refused) && nowMs < refused.UntilMs)
+        if (_refusals.TryGetValue((request.Client.Id, request.To), out Refusal refused) && nowMs < refused.UntilMs)
             return false;
 
         int before = 0;
@@ -179,6 +179,14 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
     /// </summary>
     private StoredSnapshot? FindWhole(Request request, long nowMs)
     {
+        // A follower without space may refuse the large files of many groups for days. Reading each one again would occupy the worker.
+        if (_refusals.GetValueOrDefault((request.Client.Id, request.To)).Unsent is { } unsent
+            && unsent.Header.Meta.Position == request.Position
+            && unsent.SizeBytes == files.SizeOf(request.Client.Id, request.Position))
+        {
+            return unsent;
+        }
+
         try
         {
             return files.Find(request.Client.Id, request.Position);
@@ -186,7 +194,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         catch (InvalidSnapshotException damaged)
         {
             log.Trouble(request.Client.Id, request.To, damaged.Message);
-            _refusals[(request.Client.Id, request.To)] = (damaged.Message, nowMs + PauseAfterRefusalMs);
+            _refusals[(request.Client.Id, request.To)] = new Refusal(damaged.Message, nowMs + PauseAfterRefusalMs);
             return null;
         }
     }
@@ -194,9 +202,13 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)
     {
         (GroupId, RaftId) key = (transfer.Client.Id, transfer.To);
-        if (!_refusals.TryGetValue(key, out (string Reason, long) last) || last.Reason != reason)
+        if (_refusals.GetValueOrDefault(key).Reason != reason)
             log.Trouble(transfer.Client.Id, transfer.To, $"the receiver refuses it: {reason}");
-        _refusals[key] = (reason, nowMs + Math.Max(PauseAfterRefusalMs, transfer.RestMs));
+
+        // A receiver checks what it gets. So if it refuses the file later than at the offer, the damage may be here.
+        _refusals[key] = transfer.WasAnswered
+            ? new Refusal(reason, nowMs + Math.Max(PauseAfterRefusalMs, transfer.RestMs))
+            : new Refusal(reason, nowMs + PauseAfterRefusalMs, transfer.Snapshot);
         End(transfer, arrived: false);
     }
 
@@ -217,4 +229,7 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
 
     /// <summary>A transfer that waits for its turn.</summary>
     private sealed record Request(ISnapshotClient Client, RaftId To, LogPosition Position, long SizeBytes);
+
+    /// <summary>The pause before the next offer. <paramref name="Unsent"/> is a checked file of which only the offer was refused.</summary>
+    private readonly record struct Refusal(string Reason, long UntilMs, StoredSnapshot? Unsent = null);
 }

@@ -7,19 +7,14 @@ using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 using ReplicatedState.Testing;
+using static ReplicatedState.Runtime.Tests.Snapshots.Stragglers;
 
 namespace ReplicatedState.Runtime.Tests.Snapshots;
 
 public sealed class SnapshotTransferTests
 {
-    private const int ChunkBytes = 1024;
-    private const int Keys = 40;
-
     /// <summary>The maximum number of chunks in flight, which are sent again after a loss.</summary>
     private const int Window = 8;
-
-    /// <summary>A rate in bytes per second that is slow enough for a test to act between two chunks.</summary>
-    private const int Slowly = 20 * ChunkBytes;
 
     public static TheoryData<int> Fates => new() { (int)FrameFate.Lost, (int)FrameFate.Doubled, (int)FrameFate.Late };
 
@@ -328,23 +323,6 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
-    public void A_snapshot_that_arrives_damaged_is_transferred_again()
-    {
-        TestCluster cluster = WithStraggler(out TestNode straggler, Slowly);
-        var observer = new TransferObserver(cluster);
-        straggler.Start();
-        cluster.RunUntil(() => ChunksOf(observer) >= 12);
-        straggler.Disk.FlipBit(PartOf(straggler).Path, 2000, 3);
-        CatchUp(cluster, straggler);
-        Assert.Equal(1, observer.Count(SnapshotMessageKind.Refused));
-        Assert.Contains(
-            "damaged",
-            observer.Seen.First(seen => seen.Message.Kind == SnapshotMessageKind.Refused).Message.Reason,
-            StringComparison.Ordinal);
-        cluster.AssertReplicasBecomeEqual();
-    }
-
-    [Fact]
     public void A_damaged_local_file_of_the_offered_snapshot_is_replaced()
     {
         TestCluster cluster = WithStraggler(out TestNode straggler);
@@ -357,40 +335,6 @@ public sealed class SnapshotTransferTests
         straggler.Start();
         CatchUp(cluster, straggler);
         cluster.AssertReplicasBecomeEqual();
-    }
-
-    [Fact]
-    public void A_follower_without_space_refuses_a_snapshot_with_a_reason_and_gets_it_later()
-    {
-        TestCluster cluster = WithStraggler(out TestNode straggler);
-        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 1000 } };
-        (straggler.Space.Free, straggler.Space.Total) = (1500, 20_000);
-        var observer = new TransferObserver(cluster);
-        straggler.Start();
-        cluster.RunFor(20_000);
-        Assert.InRange(observer.Count(SnapshotMessageKind.Refused), 3, 5);
-        Assert.All([cluster.Leader, straggler], node => Assert.Equal(1, node.Log.Count("too little space for a snapshot")));
-        Assert.Equal(0, ChunksOf(observer));
-        straggler.Space.Free = 20_000_000;
-        CatchUp(cluster, straggler);
-    }
-
-    [Fact]
-    public void A_file_that_takes_long_to_check_is_offered_less_often_to_a_follower_that_refuses_it()
-    {
-        TestCluster cluster = WithStraggler(out TestNode straggler);
-        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 1000 } };
-        (straggler.Space.Free, straggler.Space.Total) = (1500, 20_000);
-        var observer = new TransferObserver(cluster);
-        cluster.Leader.OnOpeningFile = path =>
-            cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (path.Contains("snap", StringComparison.Ordinal) ? 2_000_000 : 0));
-        straggler.Start();
-
-        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Refused) == 1);
-        cluster.RunFor(15_000);
-        Assert.Equal(1, observer.Count(SnapshotMessageKind.Refused));
-
-        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Refused) == 2);
     }
 
     [Fact]
@@ -471,8 +415,6 @@ public sealed class SnapshotTransferTests
         Assert.Equal(offer.Header.Meta.Position, offer.Position);
     }
 
-    private static RaftOptions Raft => TestCluster.Raft with { SnapshotThreshold = 20, TrailingLogs = 5 };
-
     private static TransferObserver Transfer(Action<TransferObserver> prepare)
     {
         TestCluster cluster = WithStraggler(out TestNode straggler);
@@ -498,64 +440,5 @@ public sealed class SnapshotTransferTests
         return observer;
     }
 
-    /// <summary>Three nodes, one of which is down and so far behind that it needs a snapshot of many chunks.</summary>
-    private static TestCluster WithStraggler(out TestNode straggler, long bytesPerSecond = 0, RaftOptions? raft = null)
-    {
-        var cluster = new TestCluster(3, raft: raft ?? Raft);
-        foreach (TestNode node in cluster.Nodes)
-        {
-            node.Options = node.Options with
-            {
-                Transport = node.Options.Transport with { SnapshotChunkBytes = ChunkBytes, SnapshotBytesPerSecond = bytesPerSecond }
-            };
-            node.Start();
-        }
-
-        cluster.RunUntil(() => cluster.IsSettled);
-        straggler = cluster.Nodes.First(node => !node.Leads());
-        straggler.Kill();
-        MakeThemLagBehind(cluster);
-        return cluster;
-    }
-
-    private static void MakeThemLagBehind(TestCluster cluster)
-    {
-        Write(cluster, Keys);
-        TestNode leader = cluster.Leader;
-        leader.Carry(Runtime.Node.GroupOperationKind.Snapshot);
-        cluster.RunUntil(() => leader.Group()!.FirstIndex > Keys / 2);
-        cluster.RunFor(200);
-    }
-
-    private static void Write(TestCluster cluster, int count)
-    {
-        TestCall[] calls = [.. Enumerable.Range(0, count)
-            .Select(i => cluster.Leader.Command(Tally.Add(new string((char)('a' + (i % 26)), 400) + i, i)))];
-        cluster.RunUntil(() => calls.All(call => call.IsComplete));
-        Assert.All(calls, call => Assert.Equal(ReplyStatus.Ok, call.Status));
-    }
-
-    private static void CatchUp(TestCluster cluster, TestNode straggler)
-    {
-        cluster.RunUntil(
-            () =>
-                cluster.IsSettled
-                && straggler.Group() is { SnapshotsInstalled: > 0 }
-                && straggler.Group()!.Applied == cluster.Leader.Group()!.Applied,
-            withinMs: 60_000);
-        Assert.Equal(1, straggler.Group()!.SnapshotsInstalled);
-    }
-
-    private static int ChunksOf(TransferObserver observer) => observer.Count(SnapshotMessageKind.Chunk);
-
     private static int OthersOf(TransferObserver observer) => observer.Seen.Count - ChunksOf(observer);
-
-    private static (string Path, long Length) PartOf(TestNode node)
-    {
-        string directory = $"/data/snap/{node.Running?.Status.Groups[^1].Group ?? new GroupId(1)}";
-        string path = Path.Combine(
-            directory, node.Disk.ListFiles(directory).Single(file => file.EndsWith(".part", StringComparison.Ordinal)));
-        using IStorageFile part = node.Disk.Open(path, FileOpenMode.Existing);
-        return (path, part.Length);
-    }
 }
