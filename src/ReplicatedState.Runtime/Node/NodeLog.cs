@@ -231,4 +231,11 @@ internal sealed partial class NodeLog(ILogger logger)
         LogLevel.Information,
         "Group {GroupName}: {Call} took {ElapsedMs} ms, which delays the group's other calls. This is logged at most once a minute")]
     public partial void SlowCall(string groupName, string call, long elapsedMs);
+
+    [LoggerMessage(
+        57,
+        LogLevel.Warning,
+        "A write to the log took {ElapsedMs} ms, which delays commands and votes. Unless the process was paused, check the disk, or the "
+            + "database that holds the log. This warning is logged at most once a minute")]
+    public partial void SlowWrite(long elapsedMs);
 }

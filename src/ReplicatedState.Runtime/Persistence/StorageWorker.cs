@@ -27,6 +27,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private const int MaintenanceDelayMs = 20;
 
     private const long QuickSyncUsMax = 3000;
+    private const long WarningIntervalMs = 60_000;
 
     private readonly NodeContext _node;
     private readonly NodeMetrics _metrics;
@@ -41,6 +42,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private IWakeHandle? _wake;
     private long _writingSinceUs = Idle;
     private long _lastSyncUs;
+    private long _nextWarningMs = long.MinValue;
     private long? _maintainAtMs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
@@ -169,8 +171,19 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
         bool hasMore = _store.Maintain();
         _maintainAtMs = null;
-        Volatile.Write(ref _writingSinceUs, Idle);
+        EndWriting();
         return hasMore;
+    }
+
+    /// <summary>A disk can slow every command down without ever counting as stalled, so that only this warning names it.</summary>
+    private void EndWriting()
+    {
+        long tookMs = WritingMs;
+        Volatile.Write(ref _writingSinceUs, Idle);
+        if (tookMs < _node.Options.Raft.ElectionTimeoutMinMs / 2 || _node.Clock.MonotonicMs < _nextWarningMs)
+            return;
+        _nextWarningMs = _node.Clock.MonotonicMs + WarningIntervalMs;
+        _node.Log.SlowWrite(tookMs);
     }
 
     /// <summary>
@@ -201,7 +214,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
             _store.Flush();
         }
 
-        Volatile.Write(ref _writingSinceUs, Idle);
+        EndWriting();
         foreach (ref readonly StorageMail mail in batch)
         {
             if (mail.Kind != StorageMailKind.Persist)

@@ -164,6 +164,25 @@ public sealed class StalledDiskTests
         Assert.Equal([true, false, true], allowed);
     }
 
+    [Theory]
+    [InlineData(-1, 0)]
+    [InlineData(0, 2)]
+    public void A_sync_of_half_an_election_timeout_is_logged_once_a_minute(int beyondMs, int warnings)
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        int syncMs = (TestCluster.Raft.ElectionTimeoutMinMs / 2) + beyondMs;
+        node.Store.Syncing = () => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + (syncMs * 1000));
+
+        for (int i = 0; i < 10; i++)
+        {
+            node.Command(Tally.Add("a", 1));
+            cluster.RunFor(10_000);
+        }
+
+        Assert.Equal(warnings, node.Log.Count($"A write to the log took {syncMs} ms"));
+    }
+
     [Fact]
     public void A_leader_stays_and_answers_reads_while_all_disks_stall()
     {
