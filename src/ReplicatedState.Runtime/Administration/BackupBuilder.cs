@@ -41,13 +41,6 @@ internal sealed class BackupBuilder(
         _holdsLog = true;
     }
 
-    /// <summary>Ends <see cref="HoldLog"/>. Any thread.</summary>
-    public void ReleaseLog()
-    {
-        if (Interlocked.Exchange(ref _holdsLog, false))
-            node.ReleaseLog();
-    }
-
     /// <summary>Refuses a group whose machine answers nothing here, unless its state is only in doubt, which mostly ends soon.</summary>
     public void RefuseLastingHalt(GroupId group)
     {
@@ -133,7 +126,8 @@ internal sealed class BackupBuilder(
             _files.Values.SelectMany(FilePieces.Pieces).Concat(logs.SelectMany(static log => log.Pieces)),
             key,
             entropy,
-            this);
+            this,
+            ReleaseLog);
     }
 
     public void Dispose()
@@ -141,6 +135,13 @@ internal sealed class BackupBuilder(
         ReleaseLog();
         foreach (IStorageFile file in _files.Values)
             file.Dispose();
+    }
+
+    /// <summary>Ends <see cref="HoldLog"/>. Any thread.</summary>
+    private void ReleaseLog()
+    {
+        if (Interlocked.Exchange(ref _holdsLog, false))
+            node.ReleaseLog();
     }
 
     private RecordedLog Record(ClusterGroup group, GroupStatus end, CancellationToken cancellationToken)

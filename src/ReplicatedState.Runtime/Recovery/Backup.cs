@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Scheduling;
 
@@ -14,7 +13,8 @@ namespace ReplicatedState.Runtime.Recovery;
 public sealed class Backup : IDisposable
 {
     private readonly IEnumerable<ReadOnlyMemory<byte>> _pieces;
-    private readonly BackupBuilder _source;
+    private readonly IDisposable _source;
+    private readonly Action _releaseLog;
 
     internal Backup(
         BackupSummary summary,
@@ -22,9 +22,10 @@ public sealed class Backup : IDisposable
         IEnumerable<ReadOnlyMemory<byte>> parts,
         EncryptionKey? key,
         IEntropy entropy,
-        BackupBuilder source)
+        IDisposable source,
+        Action releaseLog)
     {
-        (Summary, _source) = (summary, source);
+        (Summary, _source, _releaseLog) = (summary, source, releaseLog);
         byte[] table = BackupFormat.Frame(BackupFormat.Bare, header.Encode());
         (_pieces, Length) = (parts.Prepend(table), table.Length + header.PartBytes);
         if (key is null && header.Logs.Count == 0)
@@ -50,7 +51,7 @@ public sealed class Backup : IDisposable
     public void Dispose() => _source.Dispose();
 
     /// <summary>Lets the node compact its log, after which writing may fail. Unlike <see cref="Dispose"/>, for any thread.</summary>
-    internal void ReleaseLog() => _source.ReleaseLog();
+    internal void ReleaseLog() => _releaseLog();
 
     /// <summary>Writes the file, and is cancelled if the destination doesn't take a piece within a time.</summary>
     internal async Task WriteToAsync(Stream destination, TimeSpan patience, CancellationToken cancellationToken)
