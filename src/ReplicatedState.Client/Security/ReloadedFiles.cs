@@ -17,7 +17,8 @@ internal class ReloadedFiles<T>
     private readonly Action<string>? _onProblem;
     private volatile T _current;
     private Task _check = Task.CompletedTask;
-    private bool _isSlow;
+    private bool _wasSlow;
+    private bool _isHangReported;
     private string[] _fingerprints;
     private long _checkedAt;
     private string? _problem;
@@ -42,8 +43,12 @@ internal class ReloadedFiles<T>
         {
             lock (_gate)
             {
-                if (_check.IsCompleted && _time.GetElapsedTime(_checkedAt) >= _checkInterval)
+                bool isReading = !_check.IsCompleted;
+                TimeSpan elapsed = _time.GetElapsedTime(_checkedAt);
+                if (!isReading && elapsed >= _checkInterval)
                     Check();
+                else if (isReading && elapsed.TotalMilliseconds >= WaitMsMax)
+                    ReportHang();
                 return _current;
             }
         }
@@ -51,15 +56,22 @@ internal class ReloadedFiles<T>
 
     private void Check()
     {
-        _check = Task.Factory.StartNew(Refresh, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        bool wasSlow = _isSlow;
-        _isSlow = !_check.Wait(WaitMsMax);
+        // If every read is slow, callers that waited for each one would be blocked most of the time.
+        bool waits = !_wasSlow;
+        _isHangReported &= _wasSlow;
         _checkedAt = _time.GetTimestamp();
-        if (_isSlow && !wasSlow)
-        {
-            string files = string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
-            _onProblem?.Invoke($"Reading {files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
-        }
+        _check = Task.Factory.StartNew(Refresh, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        if (waits && !_check.Wait(WaitMsMax))
+            ReportHang();
+    }
+
+    private void ReportHang()
+    {
+        if (_isHangReported)
+            return;
+        _isHangReported = true;
+        string files = string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
+        _onProblem?.Invoke($"Reading {files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
     }
 
     private void Refresh()
@@ -81,6 +93,11 @@ internal class ReloadedFiles<T>
                 return;
             _problem = e.Message;
             _onProblem?.Invoke(e.Message);
+        }
+        finally
+        {
+            _wasSlow = _time.GetElapsedTime(_checkedAt) >= _checkInterval;
+            _checkedAt = _time.GetTimestamp();
         }
     }
 }

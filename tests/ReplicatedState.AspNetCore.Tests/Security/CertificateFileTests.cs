@@ -109,6 +109,40 @@ public sealed class CertificateFileTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task After_a_slow_read_of_the_files_no_caller_waits_for_the_next_one_and_its_hang_is_reported_once()
+    {
+        string file = _authority.Issue("node.pem", ["n1"]);
+        using var mount = new ManualResetEventSlim(initialState: true);
+        (var time, var problems, int reads) = (new FakeTimeProvider(), new List<string>(), 0);
+        var files = new ReloadedFiles<string>([file], ReadSlowly, time, problems.Add);
+        Assert.Equal("read 2", Renew("n2"));
+        mount.Reset();
+
+        Assert.Equal("read 2", Renew("n3"));
+
+        Assert.Empty(problems); // a caller that waits in vain reports it
+        time.Advance(TimeSpan.FromSeconds(3));
+        Assert.Equal(["read 2", "read 2"], [files.Current, files.Current]);
+        Assert.EndsWith("Does the file system hang?", Assert.Single(problems), StringComparison.Ordinal);
+        mount.Set();
+        await Eventually.HoldsAsync("the new content", () => Task.FromResult(files.Current == "read 3"), static () => "");
+
+        string Renew(string name)
+        {
+            _authority.Issue("node.pem", [name]);
+            time.Advance(TimeSpan.FromSeconds(2));
+            return files.Current;
+        }
+
+        string ReadSlowly()
+        {
+            mount.Wait();
+            time.Advance(TimeSpan.FromSeconds(2));
+            return $"read {Interlocked.Increment(ref reads)}";
+        }
+    }
+
     [SkippableFact]
     public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
     {
