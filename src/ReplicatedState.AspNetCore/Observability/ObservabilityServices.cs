@@ -27,7 +27,7 @@ internal static class ObservabilityServices
         services.AddSingleton<IOptionsChangeTokenSource<ConsoleLoggerOptions>, LogSettings.Changes<ConsoleLoggerOptions>>();
         services.AddSingleton<IOptionsChangeTokenSource<JsonConsoleFormatterOptions>, LogSettings.Changes<JsonConsoleFormatterOptions>>();
 
-        // For the node's background work. In an HTTP request, a provider's exception ends only that request.
+        // For the node's background work and its peer port. In an HTTP request, a provider's exception ends only that request.
         services.AddSingleton<TolerantLoggers>();
         AddTolerantLogger<NodeService>(services);
         AddTolerantLogger<HealthMonitor>(services);
@@ -35,6 +35,9 @@ internal static class ObservabilityServices
         AddTolerantLogger<BackupSchedule>(services);
         AddTolerantLogger<CertificateWatch>(services);
         AddTolerantLogger<NodeSecurity>(services);
+        AddTolerantLogger<PeerPortGuard>(services);
+        AddTolerantLogger<CallerAuthentication>(services);
+        AddTolerantLogger<OpenAccess>(services);
         AddTolerantLogger<ConfigurationReload>(services);
         AddTolerantLogger<DrainSignal>(services);
         AddTolerantLogger<SystemdNotifier>(services);

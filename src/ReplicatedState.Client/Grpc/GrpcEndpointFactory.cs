@@ -14,7 +14,7 @@ public sealed partial class GrpcEndpointFactory(ReplicatedStateClientOptions opt
     /// <inheritdoc/>
     public IClientEndpoint Create(string address)
     {
-        options.OnUnusableFiles ??= problem => LogNotReloaded(_logger, problem);
+        options.OnUnusableFiles ??= problem => LogNotReloaded(new TolerantLogger(_logger), problem);
         return new GrpcEndpoint(address, options, _cluster, _logger);
     }
 
