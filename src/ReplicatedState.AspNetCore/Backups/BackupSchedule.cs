@@ -134,9 +134,11 @@ internal sealed partial class BackupSchedule(
             _saveAtMs = clock.MonotonicMs + Math.Min(IntervalMs, RepeatMs << Math.Min(_saves++, 6));
             own.Add(await SaveAsync(target, catalog, cancellationToken).ConfigureAwait(false));
             OnNewest(own[^1].Summary!);
-            await PruneAsync(target, catalog, own, cancellationToken).ConfigureAwait(false);
+            string? leftOver = await PruneAsync(target, catalog, own, cancellationToken).ConfigureAwait(false);
             TimeSpan ample = Doubled(TimeSpan.FromMilliseconds(clock.MonotonicMs - beganMs));
             Patience = ample > PatienceMin ? ample : PatienceMin;
+            if (leftOver is not null)
+                throw new IOException($"It is saved, but {leftOver}");
         }
     }
 
@@ -178,15 +180,17 @@ internal sealed partial class BackupSchedule(
         return saved;
     }
 
-    private async Task PruneAsync(IBackupTarget target, BackupCatalog catalog, List<ListedBackup> own, CancellationToken cancellationToken)
+    /// <summary>Deletes the expired backups, and returns why one is left; null if none is.</summary>
+    private async Task<string?> PruneAsync(
+        IBackupTarget target, BackupCatalog catalog, List<ListedBackup> own, CancellationToken cancellationToken)
     {
         if (_options.Retention == TimeSpan.Zero)
-            return;
+            return null;
         long retentionMs = (long)_options.Retention.TotalMilliseconds;
         BackupSummary newest = own[^1].Summary!;
         // This node's clock may be far ahead. Log time is the median of the voters' clocks, but stands still without commands.
         long logMs = node.Status.Members.Count > 1 ? newest.Groups.Max(static group => group.LastMs) : clock.WallMs;
-        (string Name, Exception Cause)? refused = null;
+        string? leftOver = null;
         foreach (ListedBackup expired in
             await catalog.FindExpiredAsync(own, clock.WallMs - retentionMs, keep: 1, cancellationToken).ConfigureAwait(false))
         {
@@ -199,12 +203,12 @@ internal sealed partial class BackupSchedule(
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                refused ??= (expired.Name, failure); // one file that is on hold must not keep all later ones
+                // One file that is on hold must not keep all later ones.
+                leftOver ??= $"the expired {expired.Name} can't be deleted: {failure.Message}";
             }
         }
 
-        if (refused is var (name, cause))
-            throw new IOException($"It is saved, but the expired {name} can't be deleted: {cause.Message}", cause);
+        return leftOver;
     }
 
     [LoggerMessage(210, LogLevel.Information, "Saved the backup {Name}: {Bytes} bytes in {Milliseconds} ms")]
