@@ -70,7 +70,7 @@ internal sealed partial class GroupReplica
 
         if (LacksRoomForEntries && _lowSpace.Drops(message))
         {
-            // Heartbeats commit only what this log has, so only the dropped messages show how far it lags.
+            // Under a leader of an earlier release, only the dropped messages show how far this log lags.
             if (message.From == _core.Status.Leader)
                 Parts.CatchingUp.Hear(message, _core.Clock.MonotonicMs);
             return;
@@ -79,6 +79,10 @@ internal sealed partial class GroupReplica
         // If another group on this disk has lost entries, this one may have too, so it neither votes nor acknowledges. Heartbeats continue,
         // so that each leader detects the loss in its own group.
         if (_services.LostEntries.HasLostEntries && message.Kind != MessageKind.Heartbeat)
+            return;
+
+        // The new term couldn't be stored. The leader may not know: a report can be late, and low space hides a stall in it.
+        if (message.Kind == MessageKind.TimeoutNow && _services.Storage.IsStalled)
             return;
         if (message.Kind == MessageKind.HeartbeatResponse)
         {

@@ -97,6 +97,24 @@ public sealed class StalledFollowerTests
     }
 
     [Fact]
+    public void A_follower_whose_sync_hangs_does_not_campaign_for_a_leader_that_knows_only_of_its_low_space()
+    {
+        TestCluster cluster = LedByTheFirst(instances: 2);
+        (TestNode leader, TestNode stalled) = (cluster.Nodes[0], cluster.Nodes[1]);
+        cluster.Nodes[2].Kill();
+
+        DuringASync(cluster, stalled, () =>
+        {
+            stalled.Space.Free = 1;
+            cluster.RunFor(2000 + (2 * TestCluster.Raft.ElectionTimeoutMaxMs));
+            Assert.True(stalled.Running!.Status.IsSpaceLow);
+            leader.Carry(GroupOperationKind.TransferLeadership, machine: "other1");
+            cluster.RunFor(4 * TestCluster.Raft.ElectionTimeoutMaxMs);
+            Assert.True(leader.Leads("other1"));
+        });
+    }
+
+    [Fact]
     public void Commands_wait_while_a_sync_hangs_that_the_majority_needs()
     {
         TestCluster cluster = LedByTheFirst(instances: 1);
@@ -138,6 +156,8 @@ public sealed class StalledFollowerTests
     {
         var cluster = new TestCluster(3, machines: [.. Enumerable.Range(0, instances).Select(
             static i => new MachineRegistration(i == 0 ? TestCluster.Machine : $"other{i}", StateMachineDefinition.Of<Tally>()))]);
+        cluster.Nodes.ForEach(
+            static node => node.Options = node.Options with { Storage = node.Options.Storage with { LowSpaceBytes = 1000 } });
         cluster.Nodes.ForEach(static node => node.Start());
         cluster.RunFor(2000);
         foreach (MachineRegistration machine in cluster.Machines.Where(machine => !cluster.Nodes[0].Leads(machine.Name)))
