@@ -126,6 +126,7 @@ internal sealed class GroupParts
             backlog,
             new SnapshotSchedule(node, Core, log, Machine, backlog, Reports, space),
             Confirmation,
+            CatchingUp,
             services.Memory,
             services.Captures,
             Compaction,

@@ -28,15 +28,7 @@ public sealed class LastingDistrustTests : IDisposable
     [InlineData(true)]
     public void It_gives_that_log_up_when_its_disk_is_nearly_full(bool restarts)
     {
-        TestCluster cluster =
-            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { SnapshotThreshold = 6, TrailingLogs = 2 });
-        diverging.Kill();
-        diverging.Options = diverging.Options with { Storage = diverging.Options.Storage with { LowSpaceBytes = 1000 } };
-        diverging.Start();
-        DivergingTally.Divergence = 1;
-        Write(cluster, commands: 200);
-        cluster.RunUntil(() => diverging.Group()!.ReadsSnapshotAt is null);
-        Assert.True(diverging.Group()!.FirstIndex < diverging.Group()!.SnapshotIndex - 60);
+        TestCluster cluster = WithLongLog(out TestNode diverging);
 
         diverging.Space.Free = 999;
         if (restarts)
@@ -50,6 +42,20 @@ public sealed class LastingDistrustTests : IDisposable
         (diverging.Space.Free, DivergingTally.Divergence) = (null, 0);
         Write(cluster, commands: 20);
         cluster.RunUntil(() => diverging.Group()!.Quarantine is null, withinMs: 60_000);
+    }
+
+    [Fact]
+    public void It_keeps_that_log_on_a_nearly_full_disk_while_the_group_has_no_leader()
+    {
+        TestCluster cluster = WithLongLog(out TestNode diverging);
+        cluster.Nodes.FindAll(node => node != diverging).ForEach(static node => node.Kill());
+        cluster.RunFor(10_000);
+        ulong first = diverging.Group()!.FirstIndex;
+
+        diverging.Space.Free = 999;
+        cluster.RunFor(10_000);
+
+        Assert.Equal((true, first), (diverging.Running!.Status.IsSpaceLow, diverging.Group()!.FirstIndex));
     }
 
     [Fact]
@@ -67,6 +73,21 @@ public sealed class LastingDistrustTests : IDisposable
 
         Assert.NotNull(diverging.Group()!.Quarantine);
         Assert.Equal(1, cluster.Leader.Log.Count(": Equal"));
+    }
+
+    private static TestCluster WithLongLog(out TestNode node)
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { SnapshotThreshold = 6, TrailingLogs = 2 });
+        diverging.Kill();
+        diverging.Options = diverging.Options with { Storage = diverging.Options.Storage with { LowSpaceBytes = 1000 } };
+        diverging.Start();
+        DivergingTally.Divergence = 1;
+        Write(cluster, commands: 200);
+        cluster.RunUntil(() => diverging.Group()!.ReadsSnapshotAt is null);
+        Assert.True(diverging.Group()!.FirstIndex < diverging.Group()!.SnapshotIndex - 60);
+        node = diverging;
+        return cluster;
     }
 
     private static void Write(TestCluster cluster, int commands, int pauseMs = 50)

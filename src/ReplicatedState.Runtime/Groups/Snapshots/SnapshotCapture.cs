@@ -33,6 +33,7 @@ internal sealed partial class SnapshotCapture(
     SnapshotBacklog backlog,
     SnapshotSchedule schedule,
     HashConfirmation confirmation,
+    CatchingUp catchingUp,
     MemoryBudget memory,
     CaptureTurn turn,
     LogCompaction compaction,
@@ -75,9 +76,14 @@ internal sealed partial class SnapshotCapture(
 
     /// <summary>
     /// Until a snapshot has been read, the log behind it may be the only copy of the state. A replica that is only distrusted keeps its log
-    /// for voters that lag, until that fills the disk: then it could receive no state any more.
+    /// for voters that lag, until that fills the disk: then it could receive no state any more. Without a leader it keeps the log even
+    /// then, because one of those voters may need it to become the leader.
     /// </summary>
-    private bool MayCompact => !apply.IsSuspended && (machine.HaltReason is null || (schedule.IsSpaceLow && machine.WhyHalted is null));
+    private bool MayCompact =>
+        !apply.IsSuspended && (machine.HaltReason is null || (schedule.IsSpaceLow && machine.WhyHalted is null && HearsLeader));
+
+    /// <summary>A distrusted replica doesn't campaign, so it doesn't forget a leader that has gone.</summary>
+    private bool HearsLeader => !core.Status.Leader.IsNone && catchingUp.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs;
 
     private bool IsReadBackDue => Trouble is not null || backlog.SnapshotBytes <= ReadBackAlwaysBytes || _sinceReadBack >= ReadBackEvery;
 
