@@ -139,6 +139,7 @@ public sealed partial class RaftCore
                 Kind = MessageKind.Heartbeat,
                 To = peer.Id,
                 Commit = commit,
+                Hint = commit < _commit ? new LogPosition(_commit, 0) : default,
                 ReadRound = _readRound,
                 SentAtMs = Clock.MonotonicMs,
                 Priority = BetterVotersThan(peer),

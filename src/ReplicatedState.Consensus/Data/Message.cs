@@ -42,7 +42,10 @@ public struct Message
     /// <summary>Responses: whether the request is rejected.</summary>
     public bool Reject;
 
-    /// <summary>AppendResponse that rejects: the position that the leader should probe next.</summary>
+    /// <summary>
+    /// AppendResponse that rejects: the position that the leader should probe next. Heartbeat: the leader's commit index, without a term,
+    /// if <see cref="Commit"/> is capped. It only shows the receiver that it lags; earlier releases ignore it.
+    /// </summary>
     public LogPosition Hint;
 
     /// <summary>Vote: the leader ordered the campaign, so leader stickiness doesn't apply.</summary>

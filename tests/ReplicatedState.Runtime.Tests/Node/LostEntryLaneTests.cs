@@ -118,6 +118,23 @@ public sealed class LostEntryLaneTests
         Assert.Equal(0, leader.Log.Count(Resignation));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(60_000)]
+    public void A_follower_without_entries_learns_from_heartbeats_that_it_is_behind(int idleMs)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor((2 * TimeoutMs) + idleMs);
+        TestNode follower = cluster.Nodes.First(node => !node.Leads());
+        cluster.Network.Judge = (_, to, lane, _) => to == follower.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+
+        cluster.Leader.Command(Tally.Add("a", 1));
+
+        cluster.RunUntil(() => follower.Group()!.BehindMs > 10_000, withinMs: 11_000);
+        cluster.Network.Judge = (_, _, _, _) => FrameFate.Arrives;
+        cluster.RunUntil(() => follower.Group()!.BehindMs == 0);
+    }
+
     [Fact]
     public void A_follower_without_entries_learns_from_a_linearizable_read_that_it_is_behind()
     {

@@ -6,7 +6,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// <remarks>
 /// The goal is the commit index of one moment; the next goal is set when it has been applied. So the age of the goal says how long this
 /// replica needs to catch up, however heavy its commands are. The next goal may have been committed long before, so commit indexes are
-/// sampled too.
+/// sampled too. The heartbeats of earlier releases show only the part of the commit index that this log has.
 /// </remarks>
 /// <param name="settleMs">How long the first messages of a leader don't count: a new leader's commit index may be out of date.</param>
 internal sealed class CatchingUp(long settleMs)
@@ -55,7 +55,7 @@ internal sealed class CatchingUp(long settleMs)
 
         // During a silence, the leader may have committed and compacted what this replica lacks.
         _knowsCommit = message.Kind != MessageKind.Heartbeat || (_knowsCommit && nowMs - _heardAtMs < QuestionIntervalMs);
-        Note(message.Commit, nowMs);
+        Note(Math.Max(message.Commit, message.Hint.Index), nowMs);
         _firstHeardAtMs = Math.Min(_firstHeardAtMs, nowMs);
     }
 
@@ -81,7 +81,7 @@ internal sealed class CatchingUp(long settleMs)
     /// <param name="nowMs">The monotonic clock.</param>
     public void OnQuiescent(long heardAtMs, long nowMs) => (_heardAtMs, _goalAtMs) = (Math.Max(_heardAtMs, heardAtMs), nowMs);
 
-    /// <summary>A leader offers a snapshot. Its heartbeats don't show this lag: they commit only what this log has. Any thread.</summary>
+    /// <summary>A leader offers a snapshot. Any thread.</summary>
     public void OnSnapshotOffered(ulong index) => Volatile.Write(ref _offered, index);
 
     /// <summary>A read index is the leader's commit index. It shows the lag of a replica that gets heartbeats but no entries.</summary>
@@ -102,7 +102,7 @@ internal sealed class CatchingUp(long settleMs)
         ulong offered = Volatile.Read(ref _offered);
         Committed = Math.Max(Committed, offered);
         SilenceMs = _firstHeardAtMs == long.MaxValue ? 0 : nowMs - _heardAtMs;
-        // Heartbeats commit only what this log has, and on a slow link they arrive long before the first Append.
+        // On a slow link, heartbeats arrive long before the first Append.
         if (_firstHeardAtMs == long.MaxValue || nowMs - _firstHeardAtMs < (_knowsCommit || offered > 0 ? settleMs : AppendAwaitedMsMax))
             return;
         if (!_hasGoal || applied >= _goal)
