@@ -2,6 +2,8 @@ using ReplicatedState.Events;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
@@ -228,6 +230,26 @@ public sealed class WatchTests
         Assert.Equal((ReplyStatus.InvalidConsistency, ReplyStatus.InvalidConsistency), (group.Status, epoch.Status));
         Assert.Contains("is one among the events of group", group.Message, StringComparison.Ordinal);
         Assert.Contains("recovered by force", epoch.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1, ReplyStatus.Ok)]
+    [InlineData(2, ReplyStatus.InvalidConsistency)]
+    public void A_position_beyond_the_log_is_refused_and_one_that_is_only_beyond_a_follower_is_not(uint ahead, ReplyStatus status)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = cluster.Nodes.First(node => !node.Leads());
+        cluster.Network.Judge = (_, to, lane, _) => to == follower.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        Emit(cluster, "first");
+        EventPosition position = Position(cluster, Emit(cluster, "second") + ahead);
+
+        TestCall watch = follower.Watch(Tally.TextEvent, position);
+        cluster.RunFor(10_100);
+        Assert.False(watch.IsComplete);
+        cluster.Network.Judge = (_, _, _, _) => FrameFate.Arrives;
+        cluster.RunUntil(() => watch.IsComplete);
+
+        Assert.Equal(status, watch.Status);
     }
 
     [Fact]

@@ -104,6 +104,18 @@ internal sealed class Watches(
             watch, call.ReplySizeMax, body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty);
         if (status == ReplyStatus.Ok && isEmpty && !evenWithNothing)
             return null;
+
+        // An empty reply follows a linearizable read, so every position that this group has given is reached.
+        if (status == ReplyStatus.Ok && watch.From.Group != 0 && watch.From.Index > applied + 1)
+        {
+            completions.Refuse(
+                call,
+                ReplyStatus.InvalidConsistency,
+                $"The position {watch.From} is beyond what group {group.Id} has committed ({applied}): it is another cluster's, or the "
+                + "cluster was restored from an older state. Read the state anew, and watch from there.");
+            return 0;
+        }
+
         completions.Complete(call, new NodeReply
         {
             Status = status,
