@@ -134,6 +134,9 @@ public sealed partial class GroupMachine
     public bool IsWindowFull(ulong session, ulong sequence, ulong acknowledgedUpTo) =>
         _history.IsWindowFull(session, sequence, acknowledgedUpTo);
 
+    /// <inheritdoc cref="CallHistory.LacksRoomFor"/>
+    internal bool LacksRoomFor(ReadOnlySpan<byte> key) => _history.LacksRoomFor(key);
+
     /// <summary>Applies the next entry and reports it to the observer.</summary>
     /// <returns>False if the machine is halted, possibly by this entry. The entry was not applied then.</returns>
     /// <exception cref="InvariantViolationException">

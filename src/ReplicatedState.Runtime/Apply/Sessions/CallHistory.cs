@@ -148,6 +148,9 @@ internal sealed partial class CallHistory
                     && !session.TryGet(sequence, out _)));
     }
 
+    /// <summary>Whether a command with this key would be refused, as far as entries were applied. A hint like the one above.</summary>
+    public bool LacksRoomFor(ReadOnlySpan<byte> key) => _keys.Count >= Limits.IdempotencyKeysMax && !_keys.TryGet(key, out _);
+
     private CallDecision DecideInSession(scoped in CommandEnvelope call, out ReplicatedReply answer)
     {
         if (!_sessions.TryGet(call.Session, out Session? session))

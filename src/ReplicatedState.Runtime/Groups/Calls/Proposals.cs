@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
@@ -53,6 +54,8 @@ internal sealed class Proposals(
                 request,
                 ReplyStatus.Overloaded,
                 $"Session {request.Session} has too many calls under way; its client acknowledges some first, or opens another session.");
+        else if (AreKeysFull(request))
+            completions.Refuse(request, ReplyStatus.Overloaded, ReplicatedReply.HistoryFull);
         else
             _arrived.Add(request);
     }
@@ -183,6 +186,13 @@ internal sealed class Proposals(
         && request.Kind == RequestKind.Command
         && machine.Machine is { } current
         && current.IsWindowFull(request.Session, request.Sequence, request.AcknowledgedUpTo);
+
+    /// <summary>Whether apply would refuse the command's new idempotency key. Each retry would otherwise be replicated in vain.</summary>
+    private bool AreKeysFull(NodeRequest request) =>
+        request is { IdempotencyKey.IsEmpty: false, Session: 0, Kind: RequestKind.Command }
+        && core.Role == RaftRole.Leader
+        && machine.Machine is { } current
+        && current.LacksRoomFor(request.IdempotencyKey.Span);
 
     /// <summary>
     /// Refuses commands of a version that isn't in effect. The cluster may still contain binaries that don't know them, so they must not

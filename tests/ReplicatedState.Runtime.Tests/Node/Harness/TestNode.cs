@@ -179,7 +179,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
         return operation;
     }
 
-    private TestCall Submit(TestCall call)
+    public TestCall Submit(TestCall call)
     {
         cluster.Calls.Add(call);
         Running!.Submit(call);
