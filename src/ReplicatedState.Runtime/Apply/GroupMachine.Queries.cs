@@ -102,7 +102,7 @@ public sealed partial class GroupMachine
     /// <summary>
     /// The status of a query that threw an exception. A query changes nothing, so the exception concerns only its caller.
     /// </summary>
-    private static ReplyStatus StatusOf(Exception exception, out string? code, out string? message)
+    private ReplyStatus StatusOf(Exception exception, out string? code, out string? message)
     {
         code = null;
         switch (exception)
@@ -115,6 +115,7 @@ public sealed partial class GroupMachine
                 message = exception.Message;
                 return exception is UnknownCommandException ? ReplyStatus.UnknownCommand : ReplyStatus.InvalidCommand;
             default:
+                _observer.OnQueryFailed(exception);
                 code = exception.GetType().ToString();
                 message = ReplicatedReply.MessageOf(exception);
                 return ReplyStatus.Failed;

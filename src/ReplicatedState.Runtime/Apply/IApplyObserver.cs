@@ -20,6 +20,11 @@ public interface IApplyObserver
     /// </summary>
     void OnCommandFailed(ulong index, Exception exception);
 
+    /// <summary>A query threw. Unlike the other methods, this one is called on the query's thread, and may overlap with itself.</summary>
+    void OnQueryFailed(Exception exception)
+    {
+    }
+
     /// <summary>The machine stopped before the entry at <paramref name="index"/> was applied, for the reason given.</summary>
     void OnHalted(ulong index, string reason, Exception? cause);
 }

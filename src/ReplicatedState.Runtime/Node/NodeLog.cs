@@ -238,4 +238,7 @@ internal sealed partial class NodeLog(ILogger logger)
         "A write to the log took {ElapsedMs} ms, which delays commands and votes. Unless the process was paused, check the disk, or the "
             + "database that holds the log. This warning is logged at most once a minute")]
     public partial void SlowWrite(long elapsedMs);
+
+    [LoggerMessage(58, LogLevel.Warning, "Group {Group} ({GroupName}): a query threw. This warning is logged at most once a minute")]
+    public partial void QueryFailed(Exception exception, GroupId group, string groupName);
 }

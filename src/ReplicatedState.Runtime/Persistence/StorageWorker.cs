@@ -27,7 +27,6 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private const int MaintenanceDelayMs = 20;
 
     private const long QuickSyncUsMax = 3000;
-    private const long WarningIntervalMs = 60_000;
 
     private readonly NodeContext _node;
     private readonly NodeMetrics _metrics;
@@ -35,6 +34,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private readonly AdmissionLimit _admission;
     private readonly Dictionary<GroupId, (ulong Term, RaftId Vote)> _votes = [];
     private readonly Mailbox<StorageMail> _mailbox = new(int.MaxValue);
+    private readonly OnceAMinute _slowWarning = new();
     private readonly FrameAssembler _frames;
     private readonly bool _syncEntries;
     private readonly int _batchMax;
@@ -42,7 +42,6 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private IWakeHandle? _wake;
     private long _writingSinceUs = Idle;
     private long _lastSyncUs;
-    private long _nextWarningMs = long.MinValue;
     private long? _maintainAtMs;
     private bool _maintaining;
     private bool _isMaintenanceDue;
@@ -180,10 +179,8 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     {
         long tookMs = WritingMs;
         Volatile.Write(ref _writingSinceUs, Idle);
-        if (tookMs < _node.Options.Raft.ElectionTimeoutMinMs / 2 || _node.Clock.MonotonicMs < _nextWarningMs)
-            return;
-        _nextWarningMs = _node.Clock.MonotonicMs + WarningIntervalMs;
-        _node.Log.SlowWrite(tookMs);
+        if (tookMs >= _node.Options.Raft.ElectionTimeoutMinMs / 2 && _slowWarning.IsDue(_node.Clock.MonotonicUs))
+            _node.Log.SlowWrite(tookMs);
     }
 
     /// <summary>

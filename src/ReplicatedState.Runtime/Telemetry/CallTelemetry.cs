@@ -12,10 +12,9 @@ namespace ReplicatedState.Runtime.Telemetry;
 /// </remarks>
 internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, string group)
 {
-    private const long LogIntervalUs = 60_000_000;
+    private readonly OnceAMinute _fullWarning = new();
+    private readonly OnceAMinute _overloadWarning = new();
     private bool _hasWarned;
-    private long _nextFullLogUs = long.MinValue;
-    private long _nextOverloadLogUs = long.MinValue;
 
     /// <summary>Starts the span of a call that has arrived, if the call is traced.</summary>
     public void Begin(NodeRequest request)
@@ -46,7 +45,7 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
         // Cancelling is the usual way to end a watch.
         if (request is not { Kind: RequestKind.Watch, IsAbandoned: true })
             Measure(request.Kind, reply.Status, nowUs - request.ArrivedUs);
-        if (reply is { Status: ReplyStatus.Overloaded, Message: ReplicatedReply.HistoryFull } && IsDue(ref _nextFullLogUs, nowUs))
+        if (reply is { Status: ReplyStatus.Overloaded, Message: ReplicatedReply.HistoryFull } && _fullWarning.IsDue(nowUs))
             node.Log.HistoryFull(group, request.Kind == RequestKind.OpenSession ? "sessions" : "idempotency keys");
         if (request.Span is not { } span)
             return;
@@ -72,14 +71,8 @@ internal sealed class CallTelemetry(NodeContext node, NodeMetrics metrics, strin
     /// <summary>Logs that calls fail because there are too many, at most once a minute.</summary>
     public void WarnOfOverload(string why)
     {
-        if (IsDue(ref _nextOverloadLogUs, node.Clock.MonotonicUs))
+        if (_overloadWarning.IsDue(node.Clock.MonotonicUs))
             node.Log.Overloaded(group, why);
-    }
-
-    private static bool IsDue(ref long nextLogUs, long nowUs)
-    {
-        long dueUs = Volatile.Read(ref nextLogUs);
-        return nowUs >= dueUs && Interlocked.CompareExchange(ref nextLogUs, nowUs + LogIntervalUs, dueUs) == dueUs;
     }
 
     private static bool IsOperation(RequestKind kind) => kind is RequestKind.Command or RequestKind.Query;

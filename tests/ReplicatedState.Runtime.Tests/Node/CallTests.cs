@@ -159,6 +159,22 @@ public sealed class CallTests
     }
 
     [Fact]
+    public void The_exception_of_a_query_is_logged_once_a_minute()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+
+        for (int i = 0; i < 10; i++)
+        {
+            TestCall query = node.Query(Tally.Throw("thing"));
+            cluster.RunFor(10_000);
+            Assert.Equal(ReplyStatus.Failed, query.Status);
+        }
+
+        Assert.Equal(2, node.Log.Count("a query threw"));
+    }
+
+    [Fact]
     public void A_logger_that_throws_at_a_failed_command_stops_no_node()
     {
         TestCluster cluster = TestCluster.Formed(1);

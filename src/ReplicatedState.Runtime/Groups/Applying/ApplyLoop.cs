@@ -38,6 +38,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private readonly Entry[] _window = new Entry[StretchEntries];
     private readonly CallCost _cost = new();
     private readonly CallCost _queryCost = new();
+    private readonly OnceAMinute _queryWarning = new();
     private ApplyPace _pace;
     private ApplyPace _queryPace;
     private long _lentAtUs;
@@ -170,6 +171,12 @@ internal sealed partial class ApplyLoop : IApplyObserver
 
     void IApplyObserver.OnCommandFailed(ulong index, Exception exception) =>
         _node.Log.CommandFailed(exception, _group.Id, _group.Name, index);
+
+    void IApplyObserver.OnQueryFailed(Exception exception)
+    {
+        if (_queryWarning.IsDue(_node.Clock.MonotonicUs))
+            _node.Log.QueryFailed(exception, _group.Id, _group.Name);
+    }
 
     void IApplyObserver.OnHalted(ulong index, string reason, Exception? cause) =>
         _node.Log.MachineHalted(cause, _group.Id, _group.Name, reason);

@@ -7,11 +7,10 @@ namespace ReplicatedState.Runtime.Groups;
 /// <summary>Names a group's calls that take half an election timeout or more. Any thread.</summary>
 internal sealed class SlowCallLog(NodeContext node, string group, StateMachineManifest? manifest)
 {
-    private const long IntervalUs = 60_000_000;
     private readonly long _fromUs = node.Options.Raft.ElectionTimeoutMinMs * 1000L / 2;
     private readonly Lock _gate = new();
+    private readonly OnceAMinute _report = new();
     private (string? Name, long EndedUs) _last;
-    private long _nextUs = long.MinValue;
 
     /// <summary>Creates the times of commands that callers send.</summary>
     public CallTimes Commands() => new((id, us) => OnRun("command", manifest?.Commands, id, us));
@@ -41,14 +40,9 @@ internal sealed class SlowCallLog(NodeContext node, string group, StateMachineMa
         string name = NameOf(kind, members, id);
         long nowUs = node.Clock.MonotonicUs;
         lock (_gate)
-        {
             _last = (name, nowUs);
-            if (nowUs < _nextUs)
-                return;
-            _nextUs = nowUs + IntervalUs;
-        }
-
-        node.Log.SlowCall(group, name, elapsedUs / 1000);
+        if (_report.IsDue(nowUs))
+            node.Log.SlowCall(group, name, elapsedUs / 1000);
     }
 
     private static string NameOf(string kind, IReadOnlyList<ManifestMember> members, uint id) =>
