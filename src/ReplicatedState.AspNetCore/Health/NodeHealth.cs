@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
@@ -6,7 +7,8 @@ using ReplicatedState.Runtime.Node;
 namespace ReplicatedState.AspNetCore.Health;
 
 /// <summary>Decides whether the node should be restarted, and whether it should get calls.</summary>
-internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configuration, IEnumerable<MachineRegistration> machines)
+internal sealed class NodeHealth(
+    ReplicatedNode node, NodeConfiguration configuration, IEnumerable<MachineRegistration> machines, IHostApplicationLifetime lifetime)
 {
     /// <summary>The longest time in milliseconds that committed entries may wait to be applied.</summary>
     private const long BehindMsMax = 10_000;
@@ -31,6 +33,8 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return status.Failure?.Sentence ?? status.WaitReason ?? $"The node is {status.State.ToString().ToLowerInvariant()}.";
         if ((status.WaitReason ?? status.LowSpace) is { } trouble)
             return trouble;
+        if (status.IsDrained && lifetime.ApplicationStopping.IsCancellationRequested)
+            return "The application is stopping."; // a slow stop drains the node
         if (status.IsDrained)
             return $"The node is drained. A restart ends that, or: rsctl node undrain {configuration.NodeName}";
         foreach (GroupStatus group in status.Groups.Where(group => !LacksMachine(group, status)))
@@ -52,10 +56,19 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
         group.BinaryVersion == 0 && status.Groups.Any(static other => other.Group != GroupId.System && other.BinaryVersion > 0);
 
     /// <summary>Returns problems that an operator should look at although the node can take calls; null if there are none.</summary>
-    public string? Warning() => node.Status.Groups
+    public string? Warning() => WarningOf(node.Status);
+
+    private static string? WarningOf(NodeStatus status) => status.Groups
         .Where(static group => group.HaltReason is null || group.BinaryVersion == 0)
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
+        .Append(WhyNothingCommits(status))
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
+
+    /// <summary>Why a group that this node leads refuses all commands, although it answers queries; null if none does.</summary>
+    public static string? WhyNothingCommits(NodeStatus status) =>
+        status.Groups.FirstOrDefault(static group => group.WhyNothingCommits is not null) is { } full
+            ? $"Group '{full.Name}' refuses commands, because no majority can store them. {full.WhyNothingCommits}"
+            : null;
 
     private string? GroupFailure(GroupStatus group, NodeStatus status)
     {
@@ -73,7 +86,7 @@ internal sealed class NodeHealth(ReplicatedNode node, NodeConfiguration configur
             return $"This node has received nothing from '{group.LeaderName}', the leader of group '{group.Name}', "
                 + $"for {group.LeaderSilenceMs / 1000} s.";
 
-        // The leader sends no entries to a follower whose replies don't arrive, and its heartbeats hide that lag.
+        // The leader sends no entries to a follower whose replies don't arrive, and an earlier release's heartbeats hide that lag.
         if (status.Members.Any(member => member.Id == group.Leader && member.IsUnreachable))
             return $"This node can't reach '{group.LeaderName}', the leader of group '{group.Name}'.{DisconnectedMembers(status)}";
         return LagOf(group);

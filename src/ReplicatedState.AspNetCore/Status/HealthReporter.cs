@@ -23,7 +23,9 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
                 ? health.LoopStall(status) ?? status.WaitReason
                 : status.Failure?.Sentence ?? status.WaitReason ?? "The node doesn't take part in a cluster."),
             Check("leader", $"'{main?.LeaderName}' leads", main?.LeaderName is null ? "No leader is known." : null),
-            Check("quorum", "a majority of the voters can commit", hasQuorum ? null : "No majority of the voters is known to be there."),
+            Check("quorum", "a majority of the voters can commit", hasQuorum
+                ? NodeHealth.WhyNothingCommits(status)
+                : "No majority of the voters is known to be there."),
             Check("storage", "the data directory takes writes", health.DiskStall(status) ?? status.LowSpace),
             Check("transport", $"{active} of {status.Members.Count} members are connected", DisconnectedOf(status)),
             Check("replication", "committed entries are applied", LagOf(status)),

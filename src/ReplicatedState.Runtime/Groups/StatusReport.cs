@@ -73,6 +73,7 @@ internal sealed class StatusReport(
             BinaryVersion = versions.OfBinary,
             SnapshotTrouble = capture.Trouble,
             EncodingDifference = encoding.Difference,
+            WhyNothingCommits = reports.WhyNothingCommits,
             BehaviorLevel = position.InEffect.Level,
             LeaderCommit = catchingUp.Committed,
             BehindMs = catchingUp.BehindMs,

@@ -97,6 +97,9 @@ public sealed record GroupStatus(
     /// </summary>
     public string? EncodingDifference { get; init; }
 
+    /// <summary>On a leader: the refusal of a voter without space, if no majority can store entries; otherwise null.</summary>
+    internal string? WhyNothingCommits { get; init; }
+
     /// <summary>The highest commit index that the leader has sent. Its distance from <see cref="Applied"/> is this replica's lag.</summary>
     public ulong LeaderCommit { get; init; }
 

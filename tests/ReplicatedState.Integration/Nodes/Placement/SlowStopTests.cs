@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore;
@@ -26,6 +27,8 @@ public sealed class SlowStopTests
 
         await Eventually.HoldsAsync("the handover", async () => node.Status.IsDrained && await trio.LeaderAsync() != leader, () => "");
         Assert.False(work.WasDrainedAtItsEnd);
+        HealthReport health = await trio.Service<HealthCheckService>(leader).CheckHealthAsync(static check => check.Tags.Contains("ready"));
+        Assert.Equal("The application is stopping.", health.Entries.Values.Single().Description);
         Assert.Equal(1, await trio.Service<IVisitsClient>(leader).AddAsync());
         slow.End.SetResult();
         await stop;
