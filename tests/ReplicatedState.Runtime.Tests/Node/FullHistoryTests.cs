@@ -38,11 +38,11 @@ public sealed class FullHistoryTests
         int keys = SessionLimits.Default.IdempotencyKeysMax;
         for (int first = 0; first < keys; first += Batch)
             Run(first, Batch);
-        ulong last = leader.Group()!.LastIndex;
+        ulong last = leader.Inspect().LastIndex;
 
         Assert.Equal(ReplyStatus.Overloaded, Run(keys).Status);
 
-        Assert.Equal((last, 1), (leader.Group()!.LastIndex, leader.Log.Count("as many idempotency keys as it may keep")));
+        Assert.Equal((last, 1), (leader.Inspect().LastIndex, leader.Log.Count("as many idempotency keys as it may keep")));
         Assert.Equal(8, Run(7).Number);
         cluster.RunFor((int)SessionLimits.Default.TtlMs + 5000);
         Assert.Equal(keys + 1, Run(keys).Number);
