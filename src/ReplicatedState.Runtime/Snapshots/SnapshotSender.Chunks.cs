@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 
@@ -29,7 +30,16 @@ internal sealed partial class SnapshotSender
         }
         else if (transfer.IsAccepted)
         {
-            SendChunks(transfer, nowMs);
+            try
+            {
+                SendChunks(transfer, nowMs);
+            }
+            catch (InvalidSnapshotException damaged)
+            {
+                // An encrypted file is checked while it is read. The next offer checks all of it, and has it written again.
+                OnDamaged(transfer.Client.Id, transfer.To, damaged, nowMs);
+                End(transfer, arrived: false);
+            }
         }
     }
 

@@ -193,10 +193,15 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         }
         catch (InvalidSnapshotException damaged)
         {
-            log.Trouble(request.Client.Id, request.To, damaged.Message);
-            _refusals[(request.Client.Id, request.To)] = new Refusal(damaged.Message, nowMs + PauseAfterRefusalMs);
+            OnDamaged(request.Client.Id, request.To, damaged, nowMs);
             return null;
         }
+    }
+
+    private void OnDamaged(GroupId group, RaftId to, InvalidSnapshotException damaged, long nowMs)
+    {
+        log.Trouble(group, to, damaged.Message);
+        _refusals[(group, to)] = new Refusal(damaged.Message, nowMs + PauseAfterRefusalMs);
     }
 
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)

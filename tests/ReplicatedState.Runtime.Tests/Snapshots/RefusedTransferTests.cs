@@ -1,5 +1,8 @@
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 using ReplicatedState.Runtime.Wire;
 using static ReplicatedState.Runtime.Tests.Snapshots.Stragglers;
 
@@ -43,7 +46,8 @@ public sealed class RefusedTransferTests
     [Fact]
     public void A_file_is_not_read_again_while_its_offers_are_refused_and_damage_is_found_once_it_is_sent()
     {
-        TestCluster cluster = WithRefusedOffer(out TestNode straggler, out TransferObserver observer, out string file);
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        string file = RefuseOffer(cluster, straggler, out TransferObserver observer);
         TestNode leader = cluster.Leader;
         leader.Disk.FlipBit(file, 2000, 3); // a leader that read the file would report this
 
@@ -57,11 +61,42 @@ public sealed class RefusedTransferTests
     }
 
     [Theory]
+    [InlineData(0.0)]
+    [InlineData(0.5)]
+    [InlineData(1.0)]
+    public void An_encrypted_file_that_is_damaged_while_its_offers_are_refused_is_written_again(double place)
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Kill();
+            node.Options = node.Options with { Storage = node.Options.Storage with { EncryptionKey = BackupSteps.Key(1) } };
+            node.Start();
+            cluster.AssertReplicasBecomeEqual();
+        }
+
+        (TestNode leader, TestNode straggler) = (cluster.Leader, cluster.Nodes.First(static node => !node.Leads()));
+        straggler.Kill();
+        cluster.RunFor(5000);
+        cluster.Run(Tally.Add(new string('x', 700_000), 1));
+        cluster.Snapshot(leader);
+        string file = RefuseOffer(cluster, straggler, out _);
+        using (IStorageFile stored = leader.Disk.Open(file, FileOpenMode.Existing))
+            leader.Disk.FlipBit(file, (long)(place * (stored.Length - 1)), 3);
+
+        straggler.Space.Free = 20_000_000;
+
+        CatchUp(cluster, straggler);
+        Assert.Equal((1, NodeState.Running), (leader.Log.Count("so it is written again"), leader.Running!.Status.State));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void A_file_that_is_cut_off_or_deleted_while_its_offers_are_refused_is_written_again(bool isDeleted)
     {
-        TestCluster cluster = WithRefusedOffer(out TestNode straggler, out _, out string file);
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        string file = RefuseOffer(cluster, straggler, out _);
         TestNode leader = cluster.Leader;
         leader.Disk.Delete(file);
         if (!isDeleted)
@@ -95,15 +130,14 @@ public sealed class RefusedTransferTests
         CatchUp(cluster, straggler);
     }
 
-    private static TestCluster WithRefusedOffer(out TestNode straggler, out TransferObserver observer, out string file)
+    /// <summary>Starts the straggler without space, and returns the leader's file once its offer was refused.</summary>
+    private static string RefuseOffer(TestCluster cluster, TestNode straggler, out TransferObserver observer)
     {
-        TestCluster cluster = WithStraggler(out straggler);
         straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 1000 } };
         (straggler.Space.Free, straggler.Space.Total) = (1500, 20_000);
         TransferObserver seen = observer = new TransferObserver(cluster);
         straggler.Start();
         cluster.RunUntil(() => seen.Count(SnapshotMessageKind.Refused) == 1);
-        file = $"/data/snap/1/{cluster.Leader.Disk.ListFiles("/data/snap/1").Single()}";
-        return cluster;
+        return $"/data/snap/1/{cluster.Leader.Disk.ListFiles("/data/snap/1").Single()}";
     }
 }

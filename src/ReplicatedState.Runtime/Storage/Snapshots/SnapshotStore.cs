@@ -113,12 +113,19 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         }
     }
 
-    /// <summary>The size of the file at a position, which isn't checked; 0 if there is none.</summary>
+    /// <summary>The size of the file at a position, which isn't checked; 0 if there is none, or its encryption is damaged.</summary>
     internal long SizeOf(GroupId group, LogPosition position)
     {
         string path = PathOf(group, position);
-        using IStorageFile? file = disk.FileExists(path) ? disk.Open(path, FileOpenMode.Existing) : null;
-        return file?.Length ?? 0;
+        try
+        {
+            using IStorageFile? file = disk.FileExists(path) ? disk.Open(path, FileOpenMode.Existing) : null;
+            return file?.Length ?? 0;
+        }
+        catch (InvalidSnapshotException)
+        {
+            return 0;
+        }
     }
 
     /// <summary>The free space for snapshots at this moment.</summary>
