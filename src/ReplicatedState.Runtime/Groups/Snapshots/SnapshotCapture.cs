@@ -82,8 +82,9 @@ internal sealed partial class SnapshotCapture(
     private bool MayCompact =>
         !apply.IsSuspended && (machine.HaltReason is null || (schedule.IsSpaceLow && machine.WhyHalted is null && HearsLeader));
 
-    /// <summary>A distrusted replica doesn't campaign, so it doesn't forget a leader that has gone.</summary>
-    private bool HearsLeader => !core.Status.Leader.IsNone && catchingUp.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs;
+    /// <summary>A distrusted replica doesn't forget a leader that has gone. If it leads itself, it does so to pass its log on.</summary>
+    private bool HearsLeader =>
+        core.Role != RaftRole.Leader && !core.Status.Leader.IsNone && catchingUp.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs;
 
     private bool IsReadBackDue => Trouble is not null || backlog.SnapshotBytes <= ReadBackAlwaysBytes || _sinceReadBack >= ReadBackEvery;
 
