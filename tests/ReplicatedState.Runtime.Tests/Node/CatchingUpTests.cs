@@ -109,5 +109,19 @@ public sealed class CatchingUpTests
         Assert.Equal((false, 45UL), (_replica.IsQuestionDue(nowMs: 30_000), _replica.Committed));
     }
 
+    [Fact]
+    public void A_read_index_shows_the_lag_that_the_heartbeats_of_an_earlier_release_hide()
+    {
+        Hear(MessageKind.Append, commit: 3, atMs: 1000);
+        _replica.Look(applied: 3, nowMs: 1100);
+
+        _replica.OnReadConfirmed(45);
+        _replica.Look(applied: 3, nowMs: 2000);
+        Hear(MessageKind.Heartbeat, commit: 3, atMs: 4000);
+        _replica.Look(applied: 3, nowMs: 4000);
+
+        Assert.Equal(2000, _replica.BehindMs);
+    }
+
     private void Hear(MessageKind kind, ulong commit, long atMs) => _replica.Hear(new Message { Kind = kind, Commit = commit }, atMs);
 }

@@ -131,26 +131,8 @@ public sealed class LostEntryLaneTests
         cluster.Leader.Command(Tally.Add("a", 1));
 
         cluster.RunUntil(() => follower.Group()!.BehindMs > 10_000, withinMs: 11_000);
-        cluster.Network.Judge = (_, _, _, _) => FrameFate.Arrives;
-        cluster.RunUntil(() => follower.Group()!.BehindMs == 0);
-    }
-
-    [Fact]
-    public void A_follower_without_entries_learns_from_a_linearizable_read_that_it_is_behind()
-    {
-        TestCluster cluster = TestCluster.Formed(3);
-        cluster.RunFor(2 * TimeoutMs);
-        TestNode follower = cluster.Nodes.First(node => !node.Leads());
-        cluster.Network.Judge = (_, to, lane, _) => to == follower.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
-        TestCall command = cluster.Leader.Command(Tally.Add("a", 1));
-        cluster.RunUntil(() => command.IsComplete);
-
-        TestCall query = follower.Query(Tally.TotalOf("a"), ReadConsistency.Linearizable);
-        cluster.RunFor(11_000);
-
-        Assert.InRange(follower.Group()!.BehindMs, 10_000, 11_000);
         Assert.Equal(0, cluster.Leader.Log.Count(Warning));
         cluster.Network.Judge = (_, _, _, _) => FrameFate.Arrives;
-        cluster.RunUntil(() => query.IsComplete && follower.Group()!.BehindMs == 0);
+        cluster.RunUntil(() => follower.Group()!.BehindMs == 0);
     }
 }
