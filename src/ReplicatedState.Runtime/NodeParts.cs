@@ -136,7 +136,7 @@ internal sealed class NodeParts
         var formation = new ClusterFormation(
             Node, View, directory, store, stored, Storage, Peers, sender, handshake, founders, queue, Shards, services.Entropy);
         _administrator = new Administrator(
-            Node, View, Groups, Peers, sender, handshake, queue, reconciler, versions, firstId: services.Entropy.DrawUInt64());
+            Node, View, Groups, Peers, sender, handshake, queue, reconciler, versions, Space, firstId: services.Entropy.DrawUInt64());
         var router = new FrameRouter(
             Shards, Groups, new InboundFramePool(slabs), _snapshots, formation, _administrator, forGroups.Heartbeats);
         _receiver = new StreamReceiver(Node, View, Peers, handshake, Addresses, queue, router);

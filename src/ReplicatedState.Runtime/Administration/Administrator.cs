@@ -3,6 +3,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
@@ -27,6 +28,7 @@ internal sealed class Administrator(
     SupervisorQueue supervisor,
     GroupReconciler groups,
     VersionOrders versions,
+    DiskSpace space,
     ulong firstId)
 {
     private const int OpenMax = 256;
@@ -35,7 +37,7 @@ internal sealed class Administrator(
     private readonly List<OpenOrder> _arrived = [];
     private readonly List<(RaftId From, AdministrationMessage Answer)> _answers = [];
     private readonly List<OpenOrder> _open = [];
-    private readonly MembershipOrders _membership = new(node, view, peers, handshake.Heard, groups);
+    private readonly MembershipOrders _membership = new(node, view, peers, handshake.Heard, groups, space);
     private readonly LeadershipOrders _leadership = new(node, view, supervisor);
     private readonly SnapshotOrders _snapshots = new(node);
     private readonly StateOrders _states = new(node, supervisor);

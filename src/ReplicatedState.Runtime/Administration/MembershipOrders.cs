@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.SystemGroup.Commands;
 using ReplicatedState.Runtime.Wire;
@@ -16,7 +17,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// until the groups have followed the one before.
 /// </remarks>
 internal sealed class MembershipOrders(
-    NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups)
+    NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups, DiskSpace space)
 {
     private const int RepeatAfterMs = 1000;
 
@@ -264,7 +265,8 @@ internal sealed class MembershipOrders(
             voters++;
 
             // A stall may end soon, and the change itself waits for that.
-            RefusalKind refusal = Refusals.KindOf(system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal);
+            RefusalKind refusal = Refusals.KindOf(
+                member.Id == node.Identity.RaftId ? space.Refusal : system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal);
             if (Answers(member) && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
                 reachable++;
         }

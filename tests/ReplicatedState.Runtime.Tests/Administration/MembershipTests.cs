@@ -73,6 +73,24 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void A_leader_without_space_does_not_count_itself_among_the_voters_that_a_removal_leaves()
+    {
+        TestCluster cluster = TestCluster.Formed(4);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        followers[0].Kill();
+        cluster.RunFor(5_000);
+        leader.Space.Free = 1;
+        cluster.RunFor(5_000);
+        Assert.True(leader.Leads("system"));
+
+        TestNode.Order removal = leader.Administer(AdministrationAction.RemoveMember, followers[1].Name);
+
+        cluster.RunUntil(() => removal.Outcome is not null);
+        Assert.Equal(AdministrationRefusal.QuorumAtRisk, removal.Outcome!.Reason);
+    }
+
+    [Fact]
     public void A_voter_stays_while_the_others_have_no_quorum_without_it_for_lack_of_space()
     {
         TestCluster cluster = TestCluster.Formed(3);
