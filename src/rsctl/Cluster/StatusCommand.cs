@@ -82,6 +82,9 @@ internal static class StatusCommand
             return endpoint;
         endpoint["cluster_guid"] = view.Status["cluster"]?["guid"]?.DeepClone();
         endpoint["stats"] = view.Status["stats"]!.DeepClone();
+        endpoint["disconnected"] = new JsonArray([.. view.Members
+            .Where(static member => member.Text("status") != "active")
+            .Select(static member => new JsonObject { ["id"] = member.Text("id"), ["trouble"] = member["trouble"]?.DeepClone() })]);
         try
         {
             JsonObject health = await view.Client.GetAsync("health/ready", timeout);

@@ -70,6 +70,10 @@ internal static class StatusTables
             yield return (name, endpoint.Text("warning"));
             if (endpoint.Text("cluster_guid") is { Length: > 0 } guid && guid != status["cluster"].Text("guid"))
                 yield return (name, $"{endpoint["endpoint"]} belongs to another cluster, {guid}.");
+
+            // A broken link between two followers shows nowhere else, and costs the quorum when the leader stops.
+            foreach (JsonNode other in endpoint.Items("disconnected").Where(other => IsActive(status, other.Text("id"))))
+                yield return (name, $"It isn't connected to {other.Text("id")}. {other.Text("trouble")}".Trim());
         }
 
         foreach (JsonNode member in status["cluster"].Items("nodes"))
@@ -85,12 +89,17 @@ internal static class StatusTables
                 yield return (status["stats"].Text("node_id"), group.Text(trouble));
             foreach (JsonNode peer in group.Items("replication"))
             {
-                // A node that was asked has given its own reason.
-                if (status.Items("endpoints").All(endpoint => endpoint["stats"].Text("node_id") != peer.Text("peer_id")))
+                if (!HasGivenReason(status, peer.Text("peer_id")))
                     yield return (peer.Text("peer_id"), $"{peer.Text("refusal")} {peer.Text("distrust")}".Trim());
             }
         }
     }
+
+    private static bool IsActive(JsonObject status, string node) =>
+        status["cluster"].Items("nodes").Any(member => member.Text("id") == node && member.Text("status") == "active");
+
+    private static bool HasGivenReason(JsonObject status, string node) => status.Items("endpoints")
+        .Any(endpoint => endpoint["stats"].Text("node_id") == node && (endpoint["error"] ?? endpoint["warning"]) is not null);
 
     private static string YesOrNo(bool value) => value ? "yes" : "no";
 }

@@ -13,7 +13,7 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
 
     public JsonNode[] Groups => Status.Items("groups");
 
-    /// <summary>Whether the node takes part in a cluster in which every group can commit.</summary>
+    /// <summary>Whether the node takes part in a cluster in which every group has a leader that a majority answers.</summary>
     public bool HasQuorum =>
         Groups.Length > 0 && Groups.All(static group => group.Flag("has_quorum")) && Members.Any(member => member.Text("id") == NodeId);
 

@@ -1,0 +1,44 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace ReplicatedState.Integration.Nodes;
+
+/// <summary>Trouble that leaves every node ready. The nodes are stand-ins that answer with a fixed status.</summary>
+public sealed class RsctlStatusNoteTests
+{
+    [Fact]
+    public async Task The_status_names_a_broken_link_between_followers_and_the_stall_of_a_ready_node()
+    {
+        await using WebApplication leader = await StartAsync("n1", "leader", n3: """ "status": "active" """);
+        await using WebApplication follower = await StartAsync("n2", "follower", n3: """ "status": "inactive", "trouble": "refused" """);
+
+        string table = await Rsctl.RunWithAsync([], "status", "-e", leader.Urls.Single(), "-e", follower.Urls.Single()).SucceedsAsync();
+
+        string[] notes = table.ReplaceLineEndings("\n").Trim().Split("\n\n")[^1].Split('\n');
+        Assert.Equal(["n2: It isn't connected to n3. refused", "n4: gone", "n2: its disk stalls."], notes);
+    }
+
+    private static async Task<WebApplication> StartAsync(string name, string role, string n3)
+    {
+        string status = $$"""
+            {
+              "stats": { "node_id": "{{name}}", "raft_id": "{{name}}", "role": "{{role}}" },
+              "cluster": { "id": "default", "guid": "1", "nodes": [
+                { "id": "n1", "raft_id": "n1", "status": "active" },
+                { "id": "n2", "raft_id": "n2", "status": "active" },
+                { "id": "n3", "raft_id": "n3", {{n3}} },
+                { "id": "n4", "raft_id": "n4", "status": "inactive", "trouble": "gone" } ] },
+              "groups": [ { "name": "kv", "has_quorum": true, "replication": [ { "peer_id": "n2", "refusal": "its disk stalls." } ] } ]
+            }
+            """;
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
+        builder.Logging.ClearProviders();
+        WebApplication node = builder.Build();
+        node.Urls.Add($"http://127.0.0.1:{Ports.Take()}");
+        node.MapGet("/consensus/status", () => Results.Text(status, "application/json"));
+        node.MapGet("/consensus/health/ready", static () => Results.Text("""{ "healthy": true }""", "application/json"));
+        await node.StartAsync();
+        return node;
+    }
+}
