@@ -133,6 +133,21 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: replicatedstate_storage_wait_seconds{job="replicatedstate",instance="n1"}
+        values: 0x10 3 0x9 30+60x20 0x20
+    alert_rule_test:
+      - { alertname: ReplicatedStateSlowDisk, eval_time: 17m }
+      - alertname: ReplicatedStateSlowDisk
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: replicatedstate, instance: n1 }
+            exp_annotations:
+              summary: "Syncs of the log take more than 250 ms on n1"
+              runbook: docs/runbook.md#replicatedstateslowdisk
+      - { alertname: ReplicatedStateSlowDisk, eval_time: 50m }
+
+  - interval: 1m
+    input_series:
       - series: replicatedstate_storage_free_bytes{job="replicatedstate",instance="n1"}
         values: 2100x20 1900x40 2100x40
       - series: replicatedstate_storage_low_space_bytes{job="replicatedstate",instance="n1"}

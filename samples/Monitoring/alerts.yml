@@ -59,7 +59,10 @@ groups:
           runbook: docs/runbook.md#replicatedstatehigherrorrate
 
       - alert: ReplicatedStateSlowDisk
-        expr: histogram_quantile(0.99, rate(replicatedstate_fsync_latency_seconds_bucket[5m])) > 0.25
+        # The histogram has only syncs that have ended.
+        expr: >-
+          histogram_quantile(0.99, rate(replicatedstate_fsync_latency_seconds_bucket[5m])) > 0.25
+          or replicatedstate_storage_wait_seconds > 0.25
         for: 5m
         labels: { severity: warning }
         annotations:
