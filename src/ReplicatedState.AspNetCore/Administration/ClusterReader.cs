@@ -71,8 +71,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
             LeaderId = group?.LeaderName,
             LeaderAddress = group?.LeaderAddress,
             LeaderHttpAddress = string.IsNullOrEmpty(http) ? null : http,
-            IsLeader = group is { Role: RaftRole.Leader, IsInQuarantine: false } && !status.IsSuperseded
-                && GroupSelection.IsActive(status, group),
+            IsLeader = group is { Role: RaftRole.Leader, IsInQuarantine: false } && GroupSelection.IsActive(status, group),
             CurrentRole = group is null ? "none" : GroupSelection.Lower(group.Role),
             Term = group?.Term ?? 0,
         };
@@ -83,14 +82,20 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     public QuorumReport Quorum(string? group)
     {
         NodeStatus status = StatusWith(group);
-        GroupStatus? found = Find(status, group);
+        return QuorumOf(status, Find(status, group));
+    }
+
+    /// <summary>The same for a status that the caller has.</summary>
+    public static QuorumReport QuorumOf(NodeStatus status, GroupStatus? found)
+    {
         RaftId[] voters = found is null ? [] : [.. found.Configuration.Members().Where(found.Configuration.IsVoter)];
         int healthy = voters.Count(voter => IsHealthy(status, found!, voter));
         int quorum = voters.Length == 0 ? 0 : (voters.Length / 2) + 1;
         bool hasQuorum = GroupSelection.HasQuorum(status, found);
+        bool commits = hasQuorum && GroupSelection.WhyNothingCommits(status, found!) is null;
         return new QuorumReport(
             found?.Name,
-            !hasQuorum ? "no_quorum" : healthy <= quorum ? "at_risk" : "healthy",
+            !commits ? "no_quorum" : healthy <= quorum ? "at_risk" : "healthy",
             hasQuorum,
             voters.Length,
             healthy,

@@ -17,7 +17,8 @@ internal sealed record ClusterStatusReport(
 
 /// <summary>
 /// The response of <c>GET /consensus/cluster/quorum</c>. Only voters count. <c>at_risk</c> means that the loss of one more node ends the
-/// quorum, and <c>nodes_until_loss</c> how many nodes can be lost before that.
+/// quorum, and <c>nodes_until_loss</c> how many nodes can be lost before that. <c>no_quorum</c> beside <c>has_quorum</c> means that a
+/// majority answers, but can't store commands.
 /// </summary>
 internal sealed record QuorumReport(
     string? Group,

@@ -13,7 +13,7 @@ namespace ReplicatedState.AspNetCore.Dashboard;
 /// <param name="Refusal">Why the viewer may not transfer leadership or take snapshots; null for an operator.</param>
 /// <param name="Cluster">The members, as the REST routes of this node describe them.</param>
 /// <param name="Leaving">The members whose removal hasn't ended, which those routes leave out.</param>
-/// <param name="Quorum">The quorum, as the routes describe it.</param>
+/// <param name="Quorum">The quorum, as the leader's route describes it; as this node's does if the leader hasn't told.</param>
 /// <param name="Figures">What this node and the members that answered say of themselves.</param>
 /// <param name="Machine">The group's machine on this node; null while the group doesn't run here.</param>
 /// <param name="Commands">The commands that this node has executed.</param>
@@ -44,7 +44,7 @@ internal sealed record LogLine(ulong Index, ulong Term, DateTimeOffset Time, str
 internal sealed record NodeFigures(
     string Id, string Version, long UptimeMs, string Health, string? Trouble, IReadOnlyList<ReplicaFigures> Replicas);
 
-/// <summary>One group on one node. Calls count from the node's start; only a leader knows the followers' lags.</summary>
+/// <summary>One group on one node. Calls count from the node's start; only a leader knows the followers' lags and disks.</summary>
 internal sealed record ReplicaFigures(
     string Group,
     string Role,
@@ -57,7 +57,8 @@ internal sealed record ReplicaFigures(
     long Calls,
     long FailedCalls,
     long CallsDurationUs,
-    IReadOnlyList<FollowerLag> Followers);
+    IReadOnlyList<FollowerLag> Followers,
+    QuorumReport? Quorum);
 
 /// <summary>How many entries of the leader's log a member hasn't acknowledged; null if it hasn't answered this leader.</summary>
 internal sealed record FollowerLag(string? Id, ulong? Lag);

@@ -65,16 +65,19 @@ internal sealed class DashboardRequests(
             if (end.IsCancellationRequested)
                 yield break;
             events.CheckConnections(() => node.Status);
+            NodeFigures[] figures = [self, .. (await others.ConfigureAwait(false)).OfType<NodeFigures>()];
+            ClusterInfo described = cluster.Describe(group);
+            NodeFigures? leader = described.HasQuorum ? Array.Find(figures, member => member.Id == described.Leader) : null;
             var frame = new DashboardFrame(
                 self.Id,
                 path,
                 group,
                 context.Features.Get<Caller>()?.Name,
                 access.WhyNoChange(context, AccessRole.Operator),
-                cluster.Describe(group),
+                described,
                 [.. node.Status.Members.Where(static m => m.Standing == MemberStanding.Leaving).Select(static m => m.Name)],
-                cluster.Quorum(group),
-                [self, .. (await others.ConfigureAwait(false)).OfType<NodeFigures>()],
+                leader?.Replicas.FirstOrDefault(found => found.Group == group)?.Quorum ?? cluster.Quorum(group),
+                figures,
                 cluster.Find(node.Status, group) is { } replica
                     ? new MachineFigures(replica.MachineVersion, replica.Sessions, replica.Timers, replica.IdempotencyKeys)
                     : null,

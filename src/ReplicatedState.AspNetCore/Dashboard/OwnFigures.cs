@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Http;
+using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Dashboard;
@@ -24,10 +26,10 @@ internal sealed class OwnFigures(ReplicatedNode node, NodeConfiguration configur
             status.UptimeMs,
             report.Status,
             report.Error ?? report.Details.FirstOrDefault(static check => !check.Healthy)?.Error,
-            [.. status.Groups.Select(Describe)]);
+            [.. status.Groups.Select(group => Describe(status, group))]);
     }
 
-    private static ReplicaFigures Describe(GroupStatus group) => new(
+    private static ReplicaFigures Describe(NodeStatus status, GroupStatus group) => new(
         group.Name,
         GroupSelection.Lower(group.Role),
         group.Term,
@@ -40,5 +42,6 @@ internal sealed class OwnFigures(ReplicatedNode node, NodeConfiguration configur
         group.Activity.OperationsFailed,
         group.Activity.OperationsDurationUs,
         [.. group.Peers.Select(peer =>
-            new FollowerLag(peer.Name, peer.Match == 0 ? null : group.LastIndex - Math.Min(peer.Match, group.LastIndex)))]);
+            new FollowerLag(peer.Name, peer.Match == 0 ? null : group.LastIndex - Math.Min(peer.Match, group.LastIndex)))],
+        group.Role == RaftRole.Leader ? ClusterReader.QuorumOf(status, group) : null);
 }

@@ -61,14 +61,8 @@ internal sealed class NodeHealth(
     private static string? WarningOf(NodeStatus status) => status.Groups
         .Where(static group => group.HaltReason is null || group.BinaryVersion == 0)
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
-        .Append(WhyNothingCommits(status))
+        .Append(status.Groups.Select(group => GroupSelection.WhyNothingCommits(status, group)).OfType<string>().FirstOrDefault())
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
-
-    /// <summary>Why a group that this node leads refuses all commands, although it answers queries; null if none does.</summary>
-    public static string? WhyNothingCommits(NodeStatus status) =>
-        status.Groups.FirstOrDefault(static group => group.WhyNothingCommits is not null) is { } full
-            ? $"Group '{full.Name}' refuses commands, because no majority can store them. {full.WhyNothingCommits}"
-            : null;
 
     private string? GroupFailure(GroupStatus group, NodeStatus status)
     {

@@ -28,9 +28,27 @@ internal static class GroupSelection
     /// <summary>Whether the group runs on this node, and has a quorum.</summary>
     public static bool HasQuorum(NodeStatus status, GroupStatus? group) => group is not null && IsActive(status, group) && HasQuorum(group);
 
-    /// <summary>False if the group's shard hangs or has ended. Its last status may then show a role that it has lost.</summary>
+    /// <summary>Why a leader commits nothing although a majority answers, and confirms its reads; otherwise null.</summary>
+    public static string? WhyNothingCommits(NodeStatus status, GroupStatus group)
+    {
+        if (group.Role != RaftRole.Leader || !HasQuorum(status, group) || group.Configuration.HasQuorum(Stores))
+            return null;
+        string? cause = group.Peers.FirstOrDefault(peer => peer.CannotStore && group.Configuration.IsVoter(peer.Id)) is { } failing
+            ? $"'{failing.Name}': {failing.Refusal}"
+            : status.LowSpace;
+        return $"No majority of the voters of group '{group.Name}' can store commands. {cause}";
+
+        bool Stores(RaftId voter) => voter == group.Leader
+            ? status.LowSpace is null
+            : group.Peers.All(peer => peer.Id != voter || peer is { RecentlyActive: true, CannotStore: false });
+    }
+
+    /// <summary>
+    /// False if the group's shard hangs or has ended, or a forced recovery has replaced the cluster. Its last status may then show a role
+    /// that it has lost.
+    /// </summary>
     public static bool IsActive(NodeStatus status, GroupStatus group) =>
-        status.State is NodeState.Running or NodeState.Stopping && !status.StalledGroups.Contains(group.Group);
+        status is { State: NodeState.Running or NodeState.Stopping, IsSuperseded: false } && !status.StalledGroups.Contains(group.Group);
 
     /// <summary>The name of an enum's value in lower case.</summary>
     public static string Lower<TEnum>(TEnum value)

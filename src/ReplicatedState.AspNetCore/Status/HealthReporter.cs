@@ -16,16 +16,14 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
         string? notReady = health.Failure();
         DateTimeOffset now = DateTimeOffset.FromUnixTimeMilliseconds(clock.WallMs);
         int active = status.Members.Count(static member => member.IsConnected);
-        bool hasQuorum = GroupSelection.HasQuorum(status, main);
+        string? noQuorum = NoQuorumOf(status);
         ConsensusHealthCheck[] checks =
         [
             Check("raft_node", $"the node is {GroupSelection.Lower(status.State)}", status.State == NodeState.Running
                 ? health.LoopStall(status) ?? status.WaitReason
                 : status.Failure?.Sentence ?? status.WaitReason ?? "The node doesn't take part in a cluster."),
-            Check("leader", $"'{main?.LeaderName}' leads", main?.LeaderName is null ? "No leader is known." : null),
-            Check("quorum", "a majority of the voters can commit", hasQuorum
-                ? NodeHealth.WhyNothingCommits(status)
-                : "No majority of the voters is known to be there."),
+            Check("leader", $"'{main?.LeaderName}' leads", NoLeaderOf(status)),
+            Check("quorum", "a majority of the voters can commit", noQuorum),
             Check("storage", "the data directory takes writes", health.DiskStall(status) ?? status.LowSpace),
             Check("transport", $"{active} of {status.Members.Count} members are connected", DisconnectedOf(status)),
             Check("replication", "committed entries are applied", LagOf(status)),
@@ -38,7 +36,7 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
             Status = notReady is not null ? "unhealthy" : isSound ? "healthy" : "degraded",
             Error = notReady,
             Leader = ClusterLeads(status, main),
-            HasQuorum = hasQuorum,
+            HasQuorum = noQuorum is null,
             TotalNodes = status.Members.Count,
             ActiveNodes = active,
             Details = checks,
@@ -58,6 +56,22 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
 
     private static bool ClusterLeads(NodeStatus status, GroupStatus? main) =>
         main?.Role == RaftRole.Leader && status.State is NodeState.Running or NodeState.Stopping;
+
+    /// <summary>Names the first group without a known leader; null if there is none.</summary>
+    public static string? NoLeaderOf(NodeStatus status) =>
+        status.Groups.Count == 0 ? "No leader is known."
+        : status.Groups.FirstOrDefault(static group => group.LeaderName is null) is { } lacking
+            ? $"No leader is known for group '{lacking.Name}'."
+        : null;
+
+    /// <summary>Names the first group that can commit nothing, as far as this node knows; null if there is none.</summary>
+    public static string? NoQuorumOf(NodeStatus status) => status.Groups.Count == 0
+        ? "No majority of the voters is known to be there."
+        : status.Groups
+            .Select(group => GroupSelection.HasQuorum(status, group)
+                ? GroupSelection.WhyNothingCommits(status, group)
+                : $"No majority of the voters is known to be there for group '{group.Name}'.")
+            .FirstOrDefault(static trouble => trouble is not null);
 
     private static string? DisconnectedOf(NodeStatus status) =>
         NodeHealth.Disconnected(status) is { Length: > 0 } missing ? $"Not connected: {string.Join(", ", missing)}." : null;

@@ -73,7 +73,6 @@ internal sealed class StatusReport(
             BinaryVersion = versions.OfBinary,
             SnapshotTrouble = capture.Trouble,
             EncodingDifference = encoding.Difference,
-            WhyNothingCommits = reports.WhyNothingCommits,
             BehaviorLevel = position.InEffect.Level,
             LeaderCommit = catchingUp.Committed,
             BehindMs = catchingUp.BehindMs,
@@ -136,6 +135,8 @@ internal sealed class StatusReport(
                 SilenceMs = reports.SilenceOf(member, nowMs),
                 Refusal = progress.HasLostEntries ? LostEntriesSentence : reports.RefusalOf(member, nowMs),
                 IsStuck = !reports.TakesEntries(member, nowMs) || (progress.Match < status.Last.Index && !core.HasCaughtUp(member)),
+                CannotStore =
+                    progress.HasLostEntries || reports.RefusalKindOf(member, nowMs) is RefusalKind.LowSpace or RefusalKind.Stalled,
                 Distrust = reports.Of(member) is { Distrust: { Length: > 0 } distrust } ? distrust : null,
             });
         }

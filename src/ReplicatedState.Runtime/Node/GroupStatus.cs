@@ -97,9 +97,6 @@ public sealed record GroupStatus(
     /// </summary>
     public string? EncodingDifference { get; init; }
 
-    /// <summary>On a leader: the refusal of a voter without space, if no majority can store entries; otherwise null.</summary>
-    internal string? WhyNothingCommits { get; init; }
-
     /// <summary>The highest commit index that the leader has sent. Its distance from <see cref="Applied"/> is this replica's lag.</summary>
     public ulong LeaderCommit { get; init; }
 
@@ -175,6 +172,9 @@ public sealed record PeerStatus(RaftId Id, string? Name, ulong Match, ulong Next
 
     /// <summary>Whether it refuses entries or is far behind, so that no commit can count on it at the moment.</summary>
     internal bool IsStuck { get; init; }
+
+    /// <summary>Whether its disk is full, hangs or has lost entries. Unlike a lag, that doesn't come and go with the load.</summary>
+    internal bool CannotStore { get; init; }
 
     /// <summary>Why its state isn't trusted, in its own words; null if it is, as far as the leader knows.</summary>
     public string? Distrust { get; init; }

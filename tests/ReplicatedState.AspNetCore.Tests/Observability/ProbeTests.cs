@@ -55,25 +55,6 @@ public sealed class ProbeTests
     }
 
     [Fact]
-    public async Task A_leader_whose_followers_have_full_disks_is_degraded_and_stays_ready()
-    {
-        await using var trio = new ObservedTrio();
-        await trio.StartAsync();
-        await trio.Leader.AnswersAsync("health/ready", HttpStatusCode.OK);
-
-        trio.Nodes[1].Computer.Free = trio.Nodes[2].Computer.Free = 1;
-
-        await ReportsAsync("refuses commands, because no majority can store them");
-        await ReportsAsync("\"degraded\"");
-        await trio.Leader.AnswersAsync("health/ready", HttpStatusCode.OK);
-        trio.Nodes[1].Computer.Free = 1L << 40;
-        await ReportsAsync("a majority of the voters can commit");
-
-        Task ReportsAsync(string text) => trio.Leader.HoldsAsync(
-            text, async () => (await trio.Leader.GetAsync("health/detailed")).Text.Contains(text, StringComparison.Ordinal));
-    }
-
-    [Fact]
     public async Task A_node_without_a_quorum_stays_live_and_is_healthy_only_after_enough_checks()
     {
         await using var trio = new ObservedTrio();

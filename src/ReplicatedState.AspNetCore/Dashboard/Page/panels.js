@@ -9,7 +9,7 @@ export function showSummary({ cluster, quorum, node }) {
   const [tone, state, note] = {
     healthy: ['good', 'Healthy', `Can lose ${spare} ${spare === 1 ? 'voter' : 'voters'}`],
     at_risk: ['warn', 'At risk', 'Can lose no voter'],
-    no_quorum: ['bad', 'No quorum', `${node} hears no majority`],
+    no_quorum: ['bad', 'No quorum', quorum.has_quorum ? 'No majority can store commands' : `${node} hears no majority`],
   }[quorum.status];
   byId('quorum').className = tone;
   show('quorum', state);
