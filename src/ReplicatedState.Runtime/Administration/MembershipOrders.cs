@@ -107,9 +107,18 @@ internal sealed class MembershipOrders(
         if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs, HoldsUpRemoval(cluster, member)))
             return null;
         _ = cluster.Remove(member.Id, index: 0);
-        if (!open.Order.Force && !open.IsProposed && WhyAtRisk(system.Status, cluster, member) is { } risk)
+        bool isGuarded = !open.Order.Force && !open.IsProposed;
+        if (isGuarded && WhyAtRisk(system.Status, cluster, member, mustBeHeard: false) is { } risk)
             // An order that was begun can't be refused any more.
             return open.IsBegun ? null : AdministrationOutcome.Refuse(AdministrationRefusal.QuorumAtRisk, risk);
+
+        // The connection to a frozen or lost host stays open for a while. The order waits, because a new leader hasn't heard all yet.
+        if (isGuarded && WhyAtRisk(system.Status, cluster, member, mustBeHeard: true) is { } doubt)
+        {
+            open.Obstacle = AdministrationOutcome.Refuse(AdministrationRefusal.QuorumAtRisk, doubt);
+            return null;
+        }
+
         if (member.Id == node.Identity.RaftId)
         {
             // The next leader removes this node, which couldn't see the end of its own removal.
@@ -252,7 +261,7 @@ internal sealed class MembershipOrders(
     /// </summary>
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
 
-    private string? WhyAtRisk(GroupStatus system, SystemState cluster, Member leaving)
+    private string? WhyAtRisk(GroupStatus system, SystemState cluster, Member leaving, bool mustBeHeard)
     {
         if (leaving.Standing != MemberStanding.Voter)
             return null;
@@ -265,9 +274,11 @@ internal sealed class MembershipOrders(
             voters++;
 
             // A stall may end soon, and the change itself waits for that.
-            RefusalKind refusal = Refusals.KindOf(
-                member.Id == node.Identity.RaftId ? space.Refusal : system.Peers.FirstOrDefault(peer => peer.Id == member.Id)?.Refusal);
-            if (Answers(member) && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
+            bool isSelf = member.Id == node.Identity.RaftId;
+            PeerStatus? peer = system.Peers.FirstOrDefault(known => known.Id == member.Id);
+            RefusalKind refusal = Refusals.KindOf(isSelf ? space.Refusal : peer?.Refusal);
+            bool answers = Answers(member) && (isSelf || !mustBeHeard || peer?.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs);
+            if (answers && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
                 reachable++;
         }
 
@@ -294,7 +305,7 @@ internal sealed class MembershipOrders(
             : greetings.NewcomerNamed(name) is not null
             ? $"The node called '{name}' was heard of, but isn't connected: start it, or see its log."
             : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
-                + "and to name members of this cluster as its peers.");
+                + "and to name members of this cluster as its peers. If it does, its log says why it can't connect.");
 
     private static AdministrationOutcome Unknown(string name) =>
         AdministrationOutcome.Refuse(AdministrationRefusal.UnknownMember, $"The cluster has no member '{name}'.");

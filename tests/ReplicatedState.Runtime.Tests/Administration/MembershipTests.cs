@@ -72,6 +72,33 @@ public sealed class MembershipTests
         Assert.All(away, static node => Assert.Equal(ReplyStatus.NoLeader, node.Query(Tally.TotalOf("a"), ReadConsistency.Local).Status));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_removal_does_not_begin_while_voters_that_it_needs_are_connected_but_frozen(bool thaw)
+    {
+        TestCluster cluster = TestCluster.Formed(5);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        Array.ForEach(followers[..2], static node => node.Actors.Hold(static _ => true));
+        cluster.RunFor(3 * TestCluster.Raft.ElectionTimeoutMaxMs);
+
+        TestNode.Order removal = followers[3].Administer(AdministrationAction.RemoveMember, followers[2].Name, timeoutMs: 10_000);
+        cluster.RunFor(2000);
+
+        Assert.All(leader.Running!.Status.Members, static member => Assert.Equal(MemberStanding.Voter, member.Standing));
+        if (thaw)
+        {
+            followers[0].Actors.Release();
+            followers[1].Actors.Release();
+            Done(cluster, removal);
+            return;
+        }
+
+        cluster.RunUntil(() => removal.Outcome is not null);
+        Assert.Equal(AdministrationRefusal.QuorumAtRisk, removal.Outcome!.Reason);
+    }
+
     [Fact]
     public void A_leader_without_space_does_not_count_itself_among_the_voters_that_a_removal_leaves()
     {
