@@ -89,6 +89,8 @@ internal static class StatusTables
                 yield return (status["stats"].Text("node_id"), group.Text(trouble));
             foreach (JsonNode peer in group.Items("replication"))
             {
+                if (!peer.Flag("recently_active") && IsActive(status, peer.Text("peer_id")))
+                    yield return (peer.Text("peer_id"), "It is connected, but doesn't answer its leader.");
                 if (!HasGivenReason(status, peer.Text("peer_id")))
                     yield return (peer.Text("peer_id"), $"{peer.Text("refusal")} {peer.Text("distrust")}".Trim());
             }

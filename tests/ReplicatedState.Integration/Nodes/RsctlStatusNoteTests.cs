@@ -8,7 +8,7 @@ namespace ReplicatedState.Integration.Nodes;
 public sealed class RsctlStatusNoteTests
 {
     [Fact]
-    public async Task The_status_names_a_broken_link_between_followers_and_the_stall_of_a_ready_node()
+    public async Task The_status_names_a_broken_link_between_followers_a_stall_and_a_silence()
     {
         await using WebApplication leader = await StartAsync("n1", "leader", n3: """ "status": "active" """);
         await using WebApplication follower = await StartAsync("n2", "follower", n3: """ "status": "inactive", "trouble": "refused" """);
@@ -16,7 +16,14 @@ public sealed class RsctlStatusNoteTests
         string table = await Rsctl.RunWithAsync([], "status", "-e", leader.Urls.Single(), "-e", follower.Urls.Single()).SucceedsAsync();
 
         string[] notes = table.ReplaceLineEndings("\n").Trim().Split("\n\n")[^1].Split('\n');
-        Assert.Equal(["n2: It isn't connected to n3. refused", "n4: gone", "n2: its disk stalls."], notes);
+        Assert.Equal(
+            [
+                "n2: It isn't connected to n3. refused",
+                "n4: gone",
+                "n2: its disk stalls.",
+                "n3: It is connected, but doesn't answer its leader.",
+            ],
+            notes);
     }
 
     private static async Task<WebApplication> StartAsync(string name, string role, string n3)
@@ -29,7 +36,10 @@ public sealed class RsctlStatusNoteTests
                 { "id": "n2", "raft_id": "n2", "status": "active" },
                 { "id": "n3", "raft_id": "n3", {{n3}} },
                 { "id": "n4", "raft_id": "n4", "status": "inactive", "trouble": "gone" } ] },
-              "groups": [ { "name": "kv", "has_quorum": true, "replication": [ { "peer_id": "n2", "refusal": "its disk stalls." } ] } ]
+              "groups": [ { "name": "kv", "has_quorum": true, "replication": [
+                { "peer_id": "n2", "recently_active": true, "refusal": "its disk stalls." },
+                { "peer_id": "n3", "recently_active": false },
+                { "peer_id": "n4", "recently_active": false } ] } ]
             }
             """;
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
