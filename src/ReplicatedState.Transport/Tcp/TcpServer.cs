@@ -44,13 +44,17 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
     };
 
     /// <summary>Consumes the preface, and nothing if the connection begins otherwise.</summary>
+    /// <exception cref="EndOfStreamException">
+    /// It ends without a byte, as when the dialler refuses this node's certificate. Kestrel would log an error about HTTP/2.
+    /// </exception>
     private static async Task<bool> TryReadPrefaceAsync(PipeReader input, CancellationToken cancellation)
     {
         ReadResult first = await input.ReadAtLeastAsync(TcpProtocol.Preface.Length, cancellation).ConfigureAwait(false);
         var reader = new SequenceReader<byte>(first.Buffer);
+        bool isEmpty = reader.End;
         bool isTcp = reader.IsNext(TcpProtocol.Preface, advancePast: true);
         input.AdvanceTo(reader.Position);
-        return isTcp;
+        return isEmpty ? throw new EndOfStreamException() : isTcp;
     }
 
     private async Task ServeAsync(ConnectionContext connection, CancellationTokenSource ending)

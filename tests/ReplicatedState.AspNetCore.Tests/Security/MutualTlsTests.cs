@@ -18,7 +18,24 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
 {
     public sealed class OverGrpc() : MutualTlsTests("grpc");
 
-    public sealed class OverTcp() : MutualTlsTests("tcp");
+    public sealed class OverTcp() : MutualTlsTests("tcp")
+    {
+        [Fact]
+        public async Task A_dialler_that_leaves_after_the_handshake_causes_no_error_about_HTTP()
+        {
+            await using SecureCluster cluster = await StartAsync(1, Protect);
+            using var dialler = new TcpClient();
+            await dialler.ConnectAsync(IPEndPoint.Parse(cluster.PeerAddress(0)));
+            var certificates = new CertificateStore(new CertificateFiles("", "", "", _authority.CaFile), TimeProvider.System);
+            (Stream encrypted, _) = await new TlsConnector(certificates, skipVerify: false, checksHost: true)
+                .EncryptAsync(dialler.GetStream(), "127.0.0.1", isHttp2: false, CancellationToken.None);
+
+            await ((SslStream)encrypted).ShutdownAsync();
+            await encrypted.CopyToAsync(Stream.Null); // until the node has closed the connection
+
+            Assert.DoesNotContain(cluster.Warnings, static line => line.Contains("HTTP/2", StringComparison.Ordinal));
+        }
+    }
 
     private readonly TestAuthority _authority = new();
     private TestAuthority _issuer;
