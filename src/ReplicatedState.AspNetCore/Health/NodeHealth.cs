@@ -1,14 +1,21 @@
 using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.AspNetCore.Health;
 
 /// <summary>Decides whether the node should be restarted, and whether it should get calls.</summary>
 internal sealed class NodeHealth(
-    ReplicatedNode node, NodeConfiguration configuration, IEnumerable<MachineRegistration> machines, IHostApplicationLifetime lifetime)
+    ReplicatedNode node,
+    NodeConfiguration configuration,
+    IEnumerable<MachineRegistration> machines,
+    NodeSecurity security,
+    IClock clock,
+    IHostApplicationLifetime lifetime)
 {
     /// <summary>The longest time in milliseconds that committed entries may wait to be applied.</summary>
     private const long BehindMsMax = 10_000;
@@ -58,10 +65,14 @@ internal sealed class NodeHealth(
     /// <summary>Returns problems that an operator should look at although the node can take calls; null if there are none.</summary>
     public string? Warning() => WarningOf(node.Status);
 
-    private static string? WarningOf(NodeStatus status) => status.Groups
+    /// <summary>Open connections outlive a certificate, so nothing else shows its expiry until one of them ends.</summary>
+    public string? CertificateWarning() => security.ExpiryWarning(DateTimeOffset.FromUnixTimeMilliseconds(clock.WallMs));
+
+    private string? WarningOf(NodeStatus status) => status.Groups
         .Where(static group => group.HaltReason is null || group.BinaryVersion == 0)
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
         .Append(status.Groups.Select(group => GroupSelection.WhyNothingCommits(status, group)).OfType<string>().FirstOrDefault())
+        .Append(CertificateWarning())
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
 
     private string? GroupFailure(GroupStatus group, NodeStatus status)

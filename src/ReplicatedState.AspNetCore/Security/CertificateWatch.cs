@@ -3,36 +3,39 @@ using Microsoft.Extensions.Logging;
 
 namespace ReplicatedState.AspNetCore.Security;
 
-/// <summary>Warns once a day when one of the node's certificates expires within 30 days.</summary>
+/// <summary>Warns once a day when one of the node's certificates expires within 30 days, and at once when it expires.</summary>
 internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvider time, ILogger<CertificateWatch> logger)
     : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
     private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (security.Certificates is null)
-            return;
-        using var timer = new PeriodicTimer(Interval, time);
-
-        // A host that is disposed without being stopped would log a cancellation as a failure.
-        using CancellationTokenRegistration stop = stoppingToken.Register(timer.Dispose);
-        do
+        TimeSpan untilDaily = TimeSpan.Zero;
+        while (security.Certificates is not null && !stoppingToken.IsCancellationRequested)
         {
-            foreach ((string key, string subject, DateTimeOffset at) in security.Expiries())
-                Check(key, subject, at - time.GetUtcNow());
-        }
-        while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false));
-    }
+            bool isDaily = untilDaily <= TimeSpan.Zero;
+            untilDaily = isDaily ? Interval : untilDaily;
+            TimeSpan pause = untilDaily;
+            DateTimeOffset now = time.GetUtcNow();
+            foreach (CertificateExpiry expiry in security.Expiries())
+            {
+                TimeSpan left = expiry.At - now;
+                if (left < TimeSpan.Zero)
+                    LogExpired(logger, expiry.Subject, expiry.Key, expiry.Consequence);
+                else if (isDaily && left < Notice)
+                    LogExpires(logger, expiry.Subject, expiry.Key, (int)left.TotalDays);
+                if (left >= TimeSpan.Zero && left + Margin < pause)
+                    pause = left + Margin;
+            }
 
-    private void Check(string key, string subject, TimeSpan left)
-    {
-        if (left < TimeSpan.Zero)
-            LogExpired(logger, subject, key);
-        else if (left < Notice)
-            LogExpires(logger, subject, key, (int)left.TotalDays);
+            // A host that is disposed without being stopped would log a cancellation as a failure.
+            await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            untilDaily -= pause;
+        }
     }
 
     [LoggerMessage(
@@ -44,7 +47,6 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
     [LoggerMessage(
         125,
         LogLevel.Error,
-        "The certificate '{Subject}' ({Key}) has expired, so others refuse this node. "
-        + "Renew it; the node reads the changed file by itself.")]
-    private static partial void LogExpired(ILogger logger, string subject, string key);
+        "The certificate '{Subject}' ({Key}) has expired, so {Consequence}; the node reads the changed file by itself.")]
+    private static partial void LogExpired(ILogger logger, string subject, string key, string consequence);
 }

@@ -71,19 +71,13 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     /// <summary>The proof that this node sends with the calls that it passes on.</summary>
     public KeyValuePair<string, string> CallProof => new(NodeToken.Header, _calls.Prove(Calling));
 
-    /// <summary>When each certificate in use expires, with the key that names its file.</summary>
-    public IEnumerable<(string Key, string Subject, DateTimeOffset At)> Expiries()
-    {
-        CertificateSet? current = Certificates?.Current;
-        if (current?.Own is { } own)
-        {
-            foreach (X509Certificate2 certificate in own.IntermediateCertificates.Prepend(own.TargetCertificate))
-                yield return ("security.cert_file", certificate.Subject, certificate.NotAfter.ToUniversalTime());
-        }
+    /// <summary>When each certificate in use expires.</summary>
+    public IEnumerable<CertificateExpiry> Expiries() => CertificateExpiry.Of(Certificates?.Current);
 
-        foreach (X509Certificate2 authority in current?.Authorities ?? [])
-            yield return ("security.ca_file", authority.Subject, authority.NotAfter.ToUniversalTime());
-    }
+    /// <summary>Names a certificate that has expired; null if none has. Only then does it look whether the files were renewed.</summary>
+    public string? ExpiryWarning(DateTimeOffset now) => CertificateExpiry.Of(Certificates?.Last).Any(expiry => expiry.At < now)
+        ? Expiries().FirstOrDefault(expiry => expiry.At < now)?.Sentence
+        : null;
 
     /// <inheritdoc/>
     public NodeConnector Connect() => new(_tls, _options.Rollout);

@@ -6,7 +6,7 @@ using ReplicatedState.Runtime.Scheduling;
 namespace ReplicatedState.AspNetCore.Status;
 
 /// <summary>Explains the health of this node by single checks. <see cref="HealthMonitor"/> decides whether it can take calls.</summary>
-internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, IClock clock)
+internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, NodeHealth findings, IClock clock)
 {
     /// <summary>Checks the node.</summary>
     public ConsensusHealth Report()
@@ -25,7 +25,8 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
             Check("leader", $"'{main?.LeaderName}' leads", NoLeaderOf(status)),
             Check("quorum", "a majority of the voters can commit", noQuorum),
             Check("storage", "the data directory takes writes", health.DiskStall(status) ?? status.LowSpace),
-            Check("transport", $"{active} of {status.Members.Count} members are connected", DisconnectedOf(status)),
+            Check("transport", $"{active} of {status.Members.Count} members are connected",
+                findings.CertificateWarning() ?? DisconnectedOf(status)),
             Check("replication", "committed entries are applied", LagOf(status)),
             Check("machines", "all machines answer", TroubleOf(status)),
         ];

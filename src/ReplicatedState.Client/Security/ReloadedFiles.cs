@@ -54,6 +54,9 @@ internal class ReloadedFiles<T>
         }
     }
 
+    /// <summary>The same without a look at the files.</summary>
+    public T Last => _current;
+
     private void Check()
     {
         // If every read is slow, callers that waited for each one would be blocked most of the time.

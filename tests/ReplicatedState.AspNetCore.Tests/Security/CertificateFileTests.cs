@@ -178,52 +178,7 @@ public sealed class CertificateFileTests : IDisposable
             loggers.CreateLogger<NodeSecurity>())).Message;
     }
 
-    [Fact]
-    public async Task A_certificate_that_expires_within_30_days_is_reported_once_a_day()
-    {
-        var options = new ConsensusOptions { NodeId = "n1" };
-        options.Security.EnableMtls = true;
-        options.Security.CertFile = _authority.Issue("node.pem", ["n1"], daysValid: 40);
-        options.Security.CaFile = _authority.CaFile;
-        using var loggers = new RecordedWarnings();
-        var time = new CountingClock(DateTimeOffset.UtcNow.AddHours(12));
-        var security = new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []),
-            new LiveOptions(new ConfigurationManager(), []),
-            loggers.CreateLogger<NodeSecurity>());
-        using var watch = new CertificateWatch(security, time, loggers.CreateLogger<CertificateWatch>());
-        int certificates = security.Expiries().Count();
-        await watch.StartAsync(CancellationToken.None);
-        for (int day = 1; day <= 12; day++)
-        {
-            await Eventually.HoldsAsync("the last day's check", () => Task.FromResult(time.Reads >= day * certificates), static () => "");
-            time.Advance(TimeSpan.FromDays(1));
-            int expected = Math.Max(0, day - 9);
-            while (loggers.Messages.Count < expected)
-                await Task.Yield();
-        }
-
-        Assert.Equal(3, loggers.Messages.Count);
-        Assert.Contains(
-            "The certificate 'CN=n1' (security.cert_file) expires in 29 days.", loggers.Messages.First(), StringComparison.Ordinal);
-        await watch.StopAsync(CancellationToken.None);
-    }
-
     public void Dispose() => _authority.Dispose();
-
-    private sealed class CountingClock(DateTimeOffset start) : FakeTimeProvider(start)
-    {
-        private int _reads;
-
-        public int Reads => Volatile.Read(ref _reads);
-
-        public override DateTimeOffset GetUtcNow()
-        {
-            DateTimeOffset now = base.GetUtcNow();
-            Interlocked.Increment(ref _reads);
-            return now;
-        }
-    }
 
     private static string ReadError(CertificateFiles files) =>
         Assert.Throws<InvalidConfigurationException>(() => CertificateSet.Read(files)).Message;

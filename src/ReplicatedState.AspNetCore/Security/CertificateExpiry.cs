@@ -1,0 +1,31 @@
+using System.Security.Cryptography.X509Certificates;
+using ReplicatedState.Client;
+
+namespace ReplicatedState.AspNetCore.Security;
+
+/// <summary>When a certificate expires, with the key that names its file.</summary>
+internal sealed record CertificateExpiry(string Key, string Subject, DateTimeOffset At)
+{
+    private const string OwnFile = "security.cert_file";
+
+    /// <summary>What follows from the expiry, and what to do. An expired authority may only be left over from a change.</summary>
+    public string Consequence => Key == OwnFile
+        ? "others refuse new connections with this node. Renew it"
+        : "this node refuses the certificates that it issued. Renew it, or remove it if none is in use";
+
+    /// <summary>The message for a certificate that has expired.</summary>
+    public string Sentence => $"The certificate '{Subject}' ({Key}) has expired, so {Consequence}.";
+
+    /// <summary>The node's certificate, its intermediate authorities, and the trusted ones.</summary>
+    public static IEnumerable<CertificateExpiry> Of(CertificateSet? certificates)
+    {
+        if (certificates?.Own is { } own)
+        {
+            foreach (X509Certificate2 certificate in own.IntermediateCertificates.Prepend(own.TargetCertificate))
+                yield return new(OwnFile, certificate.Subject, certificate.NotAfter.ToUniversalTime());
+        }
+
+        foreach (X509Certificate2 authority in certificates?.Authorities ?? [])
+            yield return new("security.ca_file", authority.Subject, authority.NotAfter.ToUniversalTime());
+    }
+}
