@@ -16,6 +16,10 @@ internal sealed record CertificateExpiry(string Key, string Subject, DateTimeOff
     /// <summary>The message for a certificate that has expired.</summary>
     public string Sentence => $"The certificate '{Subject}' ({Key}) has expired, so {Consequence}.";
 
+    /// <summary>One that has expired and is surely in use; null if there is none. Authorities count only if all have expired.</summary>
+    public static CertificateExpiry? Harmful(CertificateExpiry[] all, DateTimeOffset now) => Array.Find(
+        all, expiry => expiry.At < now && (expiry.Key == OwnFile || all.All(other => other.Key == OwnFile || other.At < now)));
+
     /// <summary>The node's certificate, its intermediate authorities, and the trusted ones.</summary>
     public static IEnumerable<CertificateExpiry> Of(CertificateSet? certificates)
     {

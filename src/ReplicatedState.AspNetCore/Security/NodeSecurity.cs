@@ -74,10 +74,11 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     /// <summary>When each certificate in use expires.</summary>
     public IEnumerable<CertificateExpiry> Expiries() => CertificateExpiry.Of(Certificates?.Current);
 
-    /// <summary>Names a certificate that has expired; null if none has. Only then does it look whether the files were renewed.</summary>
-    public string? ExpiryWarning(DateTimeOffset now) => CertificateExpiry.Of(Certificates?.Last).Any(expiry => expiry.At < now)
-        ? Expiries().FirstOrDefault(expiry => expiry.At < now)?.Sentence
-        : null;
+    /// <summary>Names an expired certificate that fails new connections, or null. Only then does it look for renewed files.</summary>
+    public string? ExpiryWarning(DateTimeOffset now) =>
+        CertificateExpiry.Harmful([.. CertificateExpiry.Of(Certificates?.Last)], now) is null
+            ? null
+            : CertificateExpiry.Harmful([.. Expiries()], now)?.Sentence;
 
     /// <inheritdoc/>
     public NodeConnector Connect() => new(_tls, _options.Rollout);

@@ -25,8 +25,7 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
             Check("leader", $"'{main?.LeaderName}' leads", NoLeaderOf(status)),
             Check("quorum", "a majority of the voters can commit", noQuorum),
             Check("storage", "the data directory takes writes", health.DiskStall(status) ?? status.LowSpace),
-            Check("transport", $"{active} of {status.Members.Count} members are connected",
-                findings.CertificateWarning() ?? DisconnectedOf(status)),
+            Check("transport", $"{active} of {status.Members.Count} members are connected", TransportTroubleOf(status)),
             Check("replication", "committed entries are applied", LagOf(status)),
             Check("machines", "all machines answer", TroubleOf(status)),
         ];
@@ -56,7 +55,7 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
     }
 
     private static bool ClusterLeads(NodeStatus status, GroupStatus? main) =>
-        main?.Role == RaftRole.Leader && status.State is NodeState.Running or NodeState.Stopping;
+        main?.Role == RaftRole.Leader && GroupSelection.IsActive(status, main);
 
     /// <summary>Names the first group without a known leader; null if there is none.</summary>
     public static string? NoLeaderOf(NodeStatus status) =>
@@ -73,6 +72,9 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
                 ? GroupSelection.WhyNothingCommits(status, group)
                 : $"No majority of the voters is known to be there for group '{group.Name}'.")
             .FirstOrDefault(static trouble => trouble is not null);
+
+    private string? TransportTroubleOf(NodeStatus status) =>
+        $"{DisconnectedOf(status)} {findings.CertificateWarning()}".Trim() is { Length: > 0 } sentences ? sentences : null;
 
     private static string? DisconnectedOf(NodeStatus status) =>
         NodeHealth.Disconnected(status) is { Length: > 0 } missing ? $"Not connected: {string.Join(", ", missing)}." : null;

@@ -101,7 +101,7 @@ internal static class StatusTables
         status["cluster"].Items("nodes").Any(member => member.Text("id") == node && member.Text("status") == "active");
 
     private static bool HasGivenReason(JsonObject status, string node) => status.Items("endpoints")
-        .Any(endpoint => endpoint["stats"].Text("node_id") == node && (endpoint["error"] ?? endpoint["warning"]) is not null);
+        .Any(endpoint => endpoint["stats"].Text("node_id") == node && endpoint["error"] is not null);
 
     private static string YesOrNo(bool value) => value ? "yes" : "no";
 }

@@ -48,6 +48,24 @@ public sealed class CertificateExpiryTests : IDisposable
         Assert.EndsWith("this node refuses the certificates that it issued. Renew it, or remove it if none is in use.", authority.Sentence);
     }
 
+    [Theory]
+    [InlineData(1, 1, 1, null)]
+    [InlineData(-1, 1, 1, "node")]
+    [InlineData(1, -1, 1, null)]
+    [InlineData(1, -1, -1, "old")]
+    public void An_expired_authority_counts_for_the_health_only_without_a_valid_one(int node, int old, int next, string? harmful)
+    {
+        DateTimeOffset now = DateTimeOffset.UnixEpoch;
+        CertificateExpiry[] all =
+        [
+            new("security.cert_file", "node", now.AddDays(node)),
+            new("security.ca_file", "old", now.AddDays(old)),
+            new("security.ca_file", "next", now.AddDays(next)),
+        ];
+
+        Assert.Equal(harmful, CertificateExpiry.Harmful(all, now)?.Subject);
+    }
+
     [Fact]
     public async Task A_node_with_an_expired_certificate_stays_ready_and_is_degraded_until_the_file_is_renewed()
     {
