@@ -53,6 +53,7 @@ internal static class NodeStatuses
             LowSpaceBytes = parts.Space.LowBytes,
             PendingWrites = parts.Storage.Waiting,
             DiskWaitMs = parts.Storage.WritingMs,
+            DiskTrouble = parts.Space.Refusal ?? (parts.Storage.IsStalled ? Refusals.Stalled : null),
             StalledMs = Math.Max(0, node.Clock.MonotonicMs - tickedAtMs - node.Options.Raft.TickMs),
             StalledGroups = stalled,
         };

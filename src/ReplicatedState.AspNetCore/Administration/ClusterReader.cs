@@ -124,7 +124,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
 
     /// <summary>A leader counts voters that answer and store entries; another node those to which it has a connection.</summary>
     private static bool IsHealthy(NodeStatus status, GroupStatus group, RaftId voter) => group.Role == RaftRole.Leader
-        ? (voter != group.Leader || status.LowSpace is null)
+        ? (voter != group.Leader || status.DiskTrouble is null)
             && group.Peers.All(peer => peer.Id != voter || peer is { RecentlyActive: true, IsStuck: false })
         : status.Members.Any(member => member.Id == voter && member.IsConnected);
 

@@ -33,13 +33,13 @@ internal static class GroupSelection
     {
         if (group.Role != RaftRole.Leader || !HasQuorum(status, group) || group.Configuration.HasQuorum(Stores))
             return null;
-        string? cause = group.Peers.FirstOrDefault(peer => peer.CannotStore && group.Configuration.IsVoter(peer.Id)) is { } failing
+        string cause = group.Peers.FirstOrDefault(peer => peer.CannotStore && group.Configuration.IsVoter(peer.Id)) is { } failing
             ? $"'{failing.Name}': {failing.Refusal}"
-            : status.LowSpace;
+            : $"'{group.LeaderName}': {status.DiskTrouble}";
         return $"No majority of the voters of group '{group.Name}' can store commands. {cause}";
 
         bool Stores(RaftId voter) => voter == group.Leader
-            ? status.LowSpace is null
+            ? status.DiskTrouble is null
             : group.Peers.All(peer => peer.Id != voter || peer is { RecentlyActive: true, CannotStore: false });
     }
 

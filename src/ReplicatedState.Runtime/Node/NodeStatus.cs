@@ -85,6 +85,9 @@ public sealed record NodeStatus(
     /// <summary>For how many milliseconds the present write to the log has waited for the disk; 0 if there is none.</summary>
     public long DiskWaitMs { get; init; }
 
+    /// <summary>Why this node stores no entries at the moment: its disk is nearly full, or hangs. Null if it does.</summary>
+    internal string? DiskTrouble { get; init; }
+
     /// <summary>For how many milliseconds a group's tick is overdue, because its thread is blocked; 0 if none is.</summary>
     public long StalledMs { get; init; }
 

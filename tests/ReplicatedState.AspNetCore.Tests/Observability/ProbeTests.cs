@@ -95,6 +95,7 @@ public sealed class ProbeTests
             node.Computer.OnSync = end.Task.Wait;
             Task put = node.Stock.PutAsync(1).AsTask();
             await node.HoldsAsync("the disk", async () => (await node.GetAsync("health/ready")).Text.Contains("waited for the disk"));
+            await node.HoldsAsync("the quorum", async () => (await node.GetAsync("cluster/quorum")).Text.Contains("no_quorum"));
             await node.AnswersAsync("health/live", HttpStatusCode.OK);
             node.Computer.OnClock = end.Task.Wait;
             await node.AnswersAsync("health/live", Fails);
