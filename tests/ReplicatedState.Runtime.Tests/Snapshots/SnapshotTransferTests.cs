@@ -1,6 +1,5 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
-using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
