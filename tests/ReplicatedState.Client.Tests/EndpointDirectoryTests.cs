@@ -12,38 +12,38 @@ public sealed class EndpointDirectoryTests
         for (int i = 1; i <= 200; i++)
             nodes.First.OnMembers!($"n1:{i},n2:{i}");
 
-        Assert.InRange(directory.Count, 3, 64);
+        Assert.Equal(3, directory.Count);
         Assert.Equal("n2:200", directory.Find("n2:200")?.Address);
         Assert.Equal("seed:1", directory.First.Address);
-        await Task.WhenAll(nodes.Made.Except(directory.Besides(directory.First).Append(directory.First))
-            .Select(static removed => ((Node)removed).Disposed.Task)).WaitAsync(TimeSpan.FromSeconds(30));
-        Assert.False(nodes.First.Disposed.Task.IsCompleted);
+        await Task.WhenAll(nodes.Made[1..^63].Select(static removed => removed.Disposed.Task)).WaitAsync(TimeSpan.FromSeconds(30));
+        Assert.DoesNotContain(nodes.Made[^63..].Append(nodes.First), static kept => kept.Disposed.Task.IsCompleted);
     }
 
     [Fact]
-    public async Task A_search_asks_configured_nodes_and_members_before_former_members()
+    public async Task A_search_asks_configured_nodes_and_members_but_no_former_members()
     {
         var nodes = new Nodes();
         await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
         nodes.First.OnMembers!("b:1,c:1");
         nodes.First.OnMembers!("c:1,d:1,e:1");
 
-        Assert.Equal(["e:1", "a:1", "c:1", "b:1"], directory.Besides(directory.Find("d:1")!).Select(static node => node.Address));
+        Assert.Equal(["e:1", "a:1", "c:1"], directory.Besides(directory.Find("d:1")!).Select(static node => node.Address));
     }
 
     [Fact]
-    public async Task Calls_try_former_members_only_after_ten_seconds_without_a_result()
+    public async Task After_ten_seconds_without_a_result_calls_try_one_former_member_in_each_round_and_the_latest_first()
     {
         var nodes = new Nodes();
         var time = new FakeTimeProvider();
         await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
         var preferred = new PreferredEndpoint(directory, time);
+        nodes.First.OnMembers!("x:1,y:1");
         nodes.First.OnMembers!("b:1,c:1");
         nodes.First.OnMembers!("c:1,d:1");
 
         Assert.Equal("c:1 d:1 a:1 c:1 d:1 a:1", Leave(6));
         time.Advance(TimeSpan.FromSeconds(10));
-        Assert.Equal("b:1 c:1 d:1 a:1", Leave(4));
+        Assert.Equal("c:1 d:1 b:1 a:1 c:1 d:1 y:1 a:1 c:1 d:1 x:1 a:1 c:1 d:1 b:1 a:1", Leave(16));
         preferred.NoteResult();
         Assert.Equal("c:1 d:1 a:1", Leave(3));
 

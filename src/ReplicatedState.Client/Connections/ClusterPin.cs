@@ -13,7 +13,9 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>One address for each endpoint. Clients that share a factory have their own endpoints.</summary>
+    private readonly List<string> _known = [];
 
     /// <summary>The addresses that haven't led to the cluster since the last contact with it: when, and to which other one.</summary>
     private readonly Dictionary<string, (long At, ClusterIdentity Found)> _missed = new(StringComparer.OrdinalIgnoreCase);
@@ -34,10 +36,14 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     public void Add(string address)
     {
         lock (_gate)
-        {
-            if (_known.Count < EndpointDirectory.EndpointsMax)
-                _known.Add(address);
-        }
+            _known.Add(address);
+    }
+
+    /// <summary>Notes that the client won't try an address again.</summary>
+    public void Remove(string address)
+    {
+        lock (_gate)
+            _known.Remove(address);
     }
 
     /// <summary>Notes that no stream to an address could be opened.</summary>
@@ -117,9 +123,12 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 
         // Only attempts after the wait count, because the client may have been idle while the members came back.
         long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
-        int missed = _missed.Values.Count(miss => _members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience);
-        return missed >= _known.Count;
+        return _known.Where(address => !IsFormerMember(address)).All(address => _missed.TryGetValue(address, out var miss)
+            && (_members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
     }
+
+    private bool IsFormerMember(string address) =>
+        _members.Length > 0 && !_members.Concat(options.Endpoints).Contains(address, StringComparer.OrdinalIgnoreCase);
 
     private void NoteContact()
     {

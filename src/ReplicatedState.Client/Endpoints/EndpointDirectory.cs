@@ -1,15 +1,24 @@
 namespace ReplicatedState.Client;
 
 /// <summary>All nodes that a client knows: the configured ones, and those that other nodes named as the leader or as members.</summary>
+/// <remarks>
+/// Where nodes restart at new addresses, each roll-out leaves former members behind, and each may cost a whole connect timeout. They are
+/// kept only because the last list of members may have come from an outdated node.
+/// </remarks>
 internal sealed class EndpointDirectory : IAsyncDisposable
 {
-    public const int EndpointsMax = 64;
+    private const int EndpointsMax = 64;
     private readonly Lock _gate = new();
     private readonly IClientEndpointFactory _factory;
     private readonly Action<IRemoteEndpoint> _onSilence;
     private readonly int _configured;
     private volatile IClientEndpoint[] _endpoints;
+
+    /// <summary>The endpoints without the former members.</summary>
+    private volatile IClientEndpoint[] _present;
+
     private string[] _members = [];
+    private int _formerMembersTried;
     private Task _removals = Task.CompletedTask;
     private int _moves;
 
@@ -17,7 +26,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     {
         _factory = factory;
         _onSilence = onSilence;
-        _endpoints = [.. addresses.Distinct(StringComparer.OrdinalIgnoreCase).Select(Create)];
+        _present = _endpoints = [.. addresses.Distinct(StringComparer.OrdinalIgnoreCase).Select(Create)];
         _configured = _endpoints.Length;
     }
 
@@ -27,28 +36,26 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// <summary>A number that changes whenever the client moves to another cluster.</summary>
     public int Moves => Volatile.Read(ref _moves);
 
-    /// <summary>The number of known nodes.</summary>
-    public int Count => _endpoints.Length;
+    /// <summary>The number of known nodes, without former members.</summary>
+    public int Count => _present.Length;
 
     /// <summary>The first configured node.</summary>
     public IClientEndpoint First => _endpoints[0];
 
-    /// <summary>Returns the node after another one. The first follows after the last.</summary>
-    public IClientEndpoint After(IClientEndpoint endpoint, bool skipsFormerMembers)
+    /// <summary>Returns the node after another one. The first follows after the last, or after one former member.</summary>
+    public IClientEndpoint After(IClientEndpoint endpoint, bool triesFormerMember)
     {
-        IClientEndpoint[] endpoints = _endpoints;
-        return (skipsFormerMembers ? Besides(endpoint).FirstOrDefault() : null)
-            ?? endpoints[(Array.IndexOf(endpoints, endpoint) + 1) % endpoints.Length];
+        IClientEndpoint[] present = _present;
+        int next = Array.IndexOf(present, endpoint) + 1;
+        return next < present.Length ? present[next] : (triesFormerMember ? NextFormerMember() : null) ?? present[0];
     }
 
-    /// <summary>Returns the other nodes, from the one after this on. Former members come last, because they may never answer.</summary>
+    /// <summary>Returns the other nodes, from the one after this on, without former members.</summary>
     public IEnumerable<IClientEndpoint> Besides(IClientEndpoint endpoint)
     {
-        IClientEndpoint[] endpoints = _endpoints;
-        int at = Array.IndexOf(endpoints, endpoint);
-        string[] members = Volatile.Read(ref _members);
-        return endpoints.Skip(at + 1).Concat(endpoints.Take(at)).OrderBy(other =>
-            Array.IndexOf(endpoints, other) >= _configured && !members.Contains(other.Address, StringComparer.OrdinalIgnoreCase));
+        IClientEndpoint[] present = _present;
+        int at = Array.IndexOf(present, endpoint);
+        return present.Skip(at + 1).Concat(present.Take(at));
     }
 
     /// <summary>Returns the node at an address that another node named. Null if the address is invalid or the directory is full.</summary>
@@ -65,7 +72,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
             if (_endpoints.Length >= EndpointsMax || !Uri.TryCreate($"http://{address}", UriKind.Absolute, out _))
                 return null;
             IClientEndpoint learnt = Create(address);
-            _endpoints = [.. _endpoints, learnt];
+            Replace([.. _endpoints, learnt]);
             return learnt;
         }
     }
@@ -78,20 +85,46 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     {
         string[] addresses = members.Split(',', StringSplitOptions.RemoveEmptyEntries);
         lock (_gate)
-            _members = addresses;
+        {
+            if (!addresses.AsSpan().SequenceEqual(_members))
+            {
+                (_members, _formerMembersTried) = (addresses, 0);
+                Replace(_endpoints);
+            }
+        }
+
         foreach (string address in addresses)
             Find(address);
     }
 
-    /// <summary>Makes room for a new address: closes the oldest learned node that isn't a member. Its calls are retried.</summary>
+    private void Replace(IClientEndpoint[] endpoints) =>
+        (_endpoints, _present) = (endpoints, [.. endpoints.Where((endpoint, at) => at < _configured || !IsFormerMember(endpoint))]);
+
+    /// <summary>For a learned node. Nodes of the first release name no members.</summary>
+    private bool IsFormerMember(IClientEndpoint endpoint) =>
+        _members.Length > 0 && !_members.Contains(endpoint.Address, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the former members in turn, the most recently learned first.</summary>
+    private IClientEndpoint? NextFormerMember()
+    {
+        lock (_gate)
+        {
+            IClientEndpoint[] former = [.. _endpoints.Except(_present)];
+            if (former.Length == 0)
+                return null;
+            _formerMembersTried = (_formerMembersTried % former.Length) + 1;
+            return former[^_formerMembersTried];
+        }
+    }
+
+    /// <summary>Makes room for a new address: closes the oldest former member. Its calls are retried.</summary>
     private void RemoveFormerMember()
     {
-        int gone = Array.FindIndex(_endpoints, _configured, endpoint =>
-            _members.Length > 0 && !_members.Contains(endpoint.Address, StringComparer.OrdinalIgnoreCase));
+        int gone = Array.FindIndex(_endpoints, _configured, IsFormerMember);
         if (gone < 0)
             return;
         _removals = Task.WhenAll(_removals, CloseAsync(_endpoints[gone]));
-        _endpoints = [.. _endpoints[..gone], .. _endpoints[(gone + 1)..]];
+        Replace([.. _endpoints[..gone], .. _endpoints[(gone + 1)..]]);
     }
 
     private static async Task CloseAsync(IClientEndpoint endpoint)

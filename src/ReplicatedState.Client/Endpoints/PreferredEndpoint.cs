@@ -63,14 +63,13 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvide
         if (only is not null || !ReferenceEquals(_current, failed))
             return;
 
-        // A former member may cost a whole connect timeout. But the list of members may be out of date, so they are tried in the end.
         long firstLeftAt = Interlocked.CompareExchange(ref _firstLeftAt, now, None);
         bool isOutage = firstLeftAt != None && time.GetElapsedTime(firstLeftAt, now) >= Trouble;
 
         // The search goes on where it stopped. A removed node names its last leader for ever, and would lead it back to the start.
-        IClientEndpoint next = directory.After(firstLeftAt == None ? failed : _tried ?? failed, skipsFormerMembers: !isOutage);
+        IClientEndpoint next = directory.After(firstLeftAt == None ? failed : _tried ?? failed, triesFormerMember: isOutage);
         if (ReferenceEquals(next, failed))
-            next = directory.After(failed, skipsFormerMembers: !isOutage);
+            next = directory.After(failed, triesFormerMember: isOutage);
 
         // While one node answers without a leader, nothing else closes the circuits of the others, which may be back and have one.
         if (isOutage)

@@ -124,6 +124,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
         await serving.ConfigureAwait(false);
         _cluster.Moving -= OnMoving;
+        _cluster.Remove(Address);
         _dialler.Dispose();
     }
 

@@ -30,6 +30,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>Tells the client that it moves to another cluster.</summary>
     public Action Move { get; private set; } = static () => { };
 
+    /// <summary>Tells the client the addresses of the members, separated by commas.</summary>
+    public Action<string> NameMembers { get; private set; } = static _ => { };
+
     public IClientEndpoint Create(string address) => new Endpoint(this, address);
 
     private Task<EndpointReply> AnswerAsync(Sent sent)
@@ -46,7 +49,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
 
         public Action? OnSilence { get; set; }
 
-        public Action<string>? OnMembers { get; set; }
+        public Action<string>? OnMembers { set => cluster.NameMembers = value!; }
 
         public Action? OnMove { set => cluster.Move = value!; }
 

@@ -103,6 +103,21 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_moves_after_that_minute_without_having_tried_all_former_members()
+    {
+        var time = new SkippingTime();
+        ScriptedNode stray = Node(Other);
+        await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(time, formerMembers: 30);
+        await StartAsync(stray, _ports[0]);
+        await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
+
+        time.Skipped = 60 * TimeProvider.System.TimestampFrequency;
+        await QueryAsync(client);
+
+        Assert.Single(CallsOf(stray));
+    }
+
+    [Fact]
     public async Task A_client_that_was_idle_tries_its_members_again_before_it_moves()
     {
         var time = new SkippingTime();
@@ -262,18 +277,24 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         (await client.Machine().QueryAsync(Call.Of([7]), default, default)).Dispose();
 
     /// <summary>Returns a client that knows three members, all of which have stopped.</summary>
-    private async Task<ReplicatedStateClient> ConnectAndStopThreeAsync(TimeProvider time)
+    private async Task<ReplicatedStateClient> ConnectAndStopThreeAsync(TimeProvider time, int formerMembers = 0)
     {
         ScriptedNode first = Node(Own);
         NodeHost[] hosts = [await StartAsync(first), await StartAsync(Node(Own)), await StartAsync(Node(Own))];
         _ports = [.. hosts.Select(static host => host.Port)];
-        first.MemberAddresses = string.Join(',', hosts.Select(static host => host.Address));
         var client = new ReplicatedStateClient(new()
         {
             Endpoints = { hosts[0].Address },
             TimeProvider = time,
             Resilience = { MaxRetries = 8, RetryDelay = TimeSpan.FromMilliseconds(1), EnableCircuitBreaker = false },
         });
+        if (formerMembers > 0)
+        {
+            first.MemberAddresses = string.Join(',', Enumerable.Range(2, formerMembers).Select(last => $"127.0.0.{last}:{_ports[0]}"));
+            await QueryAsync(client);
+        }
+
+        first.MemberAddresses = string.Join(',', hosts.Select(static host => host.Address));
         await QueryAsync(client);
         foreach (NodeHost host in hosts)
             await StopAsync(host);
