@@ -117,7 +117,7 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
 
         // A follower may be silent because a query is slow. If it doesn't even accept the connection, its readers needn't wait.
         if (waiting.Length == 0 && endpoint.IsConnecting)
-            waiting = Array.FindAll(routes, route => Array.Exists(route.Nearest, nearest => nearest.Current == endpoint));
+            waiting = Array.FindAll(routes, route => route.ReadsAt(endpoint));
         foreach (MachineRoute route in waiting)
             _ = route.LeaderSearch.RunAsync(endpoint);
     }

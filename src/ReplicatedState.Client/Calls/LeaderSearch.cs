@@ -5,7 +5,7 @@ namespace ReplicatedState.Client.Calls;
 /// calls leave that node. If they name the same one, it is only busy.
 /// </summary>
 internal sealed class LeaderSearch(
-    string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] nearest, EndpointDirectory directory)
+    string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] anyNode, EndpointDirectory directory)
 {
     /// <summary>
     /// An id that no session has, so closing it has no effect. Only the leader executes the request, and every other node replies with the
@@ -25,18 +25,14 @@ internal sealed class LeaderSearch(
             return;
         try
         {
-            foreach (IClientEndpoint asked in directory.Besides(silent))
-            {
-                if (await AskAsync(asked, silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found, silent))
-                    continue;
-                _found = found;
-                if (ReferenceEquals(reader.Current, silent))
-                    reader.TryFollow(found, silent);
-                foreach (PreferredEndpoint preferred in nearest)
-                    preferred.Leave(silent);
-                silent.EndCalls($"the node stopped answering, and {found} is the leader");
+            if (await FindAsync(silent).ConfigureAwait(false) is not { Address: var found } || !leader.TryFollow(found, silent))
                 return;
-            }
+            _found = found;
+            if (ReferenceEquals(reader.Current, silent))
+                reader.TryFollow(found, silent);
+            foreach (PreferredEndpoint preferred in anyNode)
+                preferred.Leave(silent);
+            silent.EndCalls($"the node stopped answering, and {found} is the leader");
         }
         finally
         {
@@ -49,33 +45,63 @@ internal sealed class LeaderSearch(
     public async Task CheckSlowLeaderAsync()
     {
         IClientEndpoint slow = leader.Current;
-        foreach (IClientEndpoint asked in directory.Besides(slow))
-        {
-            if (await AskAsync(asked, slow).ConfigureAwait(false) is not { } found)
-                continue;
-            if (leader.TryFollow(found, slow))
-                _found = found;
-            return;
-        }
-
-        leader.Leave(slow);
+        if (await FindAsync(slow).ConfigureAwait(false) is not { Address: var found })
+            leader.Leave(slow);
+        else if (leader.TryFollow(found, slow))
+            _found = found;
     }
 
-    private async Task<string?> AskAsync(IClientEndpoint node, IClientEndpoint suspect)
+    /// <summary>
+    /// Returns a node that says that it leads. Otherwise the suspect if a node names it, or else a named node that doesn't deny it.
+    /// </summary>
+    /// <remarks>One node's word isn't enough: a removed member, or a learner that is cut off, names its last leader for ever.</remarks>
+    private async Task<IClientEndpoint?> FindAsync(IClientEndpoint suspect)
+    {
+        Dictionary<IClientEndpoint, Answer> answers = [];
+        IClientEndpoint? likeliest = null;
+        foreach (IClientEndpoint node in directory.Besides(suspect))
+        {
+            if ((await AskOnceAsync(node).ConfigureAwait(false)).Leader is not { } named)
+                continue;
+            if (named == suspect)
+            {
+                likeliest = suspect;
+                continue;
+            }
+
+            named.Encourage();
+            Answer own = await AskOnceAsync(named).ConfigureAwait(false);
+            if (own.Leader == named)
+                return named;
+            if (!own.Denies)
+                likeliest ??= named;
+        }
+
+        return likeliest;
+
+        async Task<Answer> AskOnceAsync(IClientEndpoint node) =>
+            answers.TryGetValue(node, out Answer known) ? known : answers[node] = await AskAsync(node, suspect).ConfigureAwait(false);
+    }
+
+    private async Task<Answer> AskAsync(IClientEndpoint node, IClientEndpoint suspect)
     {
         var question =
             new ClientRequest { Kind = ClientCallKind.CloseSession, Machine = machine, Session = NoSession, Timeout = AnswerTimeout };
         EndpointReply reply = await node.SendAsync(question, CancellationToken.None).ConfigureAwait(false);
         reply.Body.Dispose();
-        if (reply.Delivery != Delivery.Answered)
-            return null;
+        if (reply is not { Delivery: Delivery.Answered, Status: ReplyStatus.Ok or ReplyStatus.NotLeader or ReplyStatus.NoLeader })
+            return default;
         if (reply.Status != ReplyStatus.Ok)
-            return reply.Status == ReplyStatus.NotLeader ? reply.LeaderAddress : null;
+            return new Answer(reply.LeaderAddress is { } address ? directory.Find(address) : null, Denies: true);
 
         // A term has one leader. If the suspect was found to be that, this is another address of the same busy node.
         bool isAlias =
             reply.Term != 0 && reply.Term == _answeredTerm && suspect.Address == _found && suspect is IRemoteEndpoint { IsDirect: true };
         _answeredTerm = reply.Term;
-        return isAlias ? suspect.Address : node.Address;
+        return new Answer(isAlias ? suspect : node, Denies: false);
     }
+
+    /// <param name="Leader">The leader by the asked node's word; null if it names none.</param>
+    /// <param name="Denies">Whether the asked node says that it doesn't lead.</param>
+    private readonly record struct Answer(IClientEndpoint? Leader, bool Denies);
 }

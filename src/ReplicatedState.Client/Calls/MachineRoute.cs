@@ -18,7 +18,7 @@ internal sealed class MachineRoute
         Machine = machine;
         (Leader, Reader, Watched) = (AnyNode(), AnyNode(), AnyNode());
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
-        LeaderSearch = new LeaderSearch(machine, Leader, Reader, Nearest, environment.Directory);
+        LeaderSearch = new LeaderSearch(machine, Leader, Reader, [.. Nearest, Watched], environment.Directory);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         ReaderWait = new RetryWait(environment.Options.TimeProvider);
         Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
@@ -94,6 +94,9 @@ internal sealed class MachineRoute
         ConsistencyLevel.Session => Nearest[1],
         _ => Nearest[2],
     };
+
+    /// <summary>Whether calls that any node may answer go to this one.</summary>
+    public bool ReadsAt(IClientEndpoint node) => Watched.Current == node || Array.Exists(Nearest, nearest => nearest.Current == node);
 
     /// <summary>
     /// Whether a node's own client asks that node first, although another one is preferred. A follower answers many queries with one

@@ -37,8 +37,8 @@ internal sealed partial class CallStream
     /// <summary>The lowest id that has got a result since the last sweep.</summary>
     private ulong _firstServed = ulong.MaxValue;
 
-    /// <summary>Whether a call waits that the node should answer at once. A watch waits for an event, so silence is normal.</summary>
-    private bool AwaitsReply => _pending.Count > _watches;
+    /// <summary>Whether a call waits for what the node should do at once. On an open stream, a watch only waits for an event.</summary>
+    private bool AwaitsReply => _pending.Count > (IsOpening ? 0 : _watches);
 
     private void SetDeadline(PendingReply pending, in ClientRequest request)
     {

@@ -38,6 +38,7 @@ public sealed class SweepTests : IDisposable
     [Fact]
     public async Task Watches_wake_the_client_only_at_their_deadlines()
     {
+        Open();
         Task<EndpointReply> late = Send(ClientCallKind.Watch, timeoutMs: 20_000);
         Task<EndpointReply> early = Send(ClientCallKind.Watch, timeoutMs: 10_000);
 
@@ -53,8 +54,24 @@ public sealed class SweepTests : IDisposable
     }
 
     [Fact]
+    public void A_watch_finds_a_node_silent_only_until_the_stream_is_open()
+    {
+        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000);
+        Pass(1_100);
+        Assert.Equal(1, _silences);
+
+        Open();
+        Pass(100);
+        int callbacks = _time.Callbacks;
+        Pass(30_000);
+
+        Assert.Equal((callbacks, 1), (_time.Callbacks, _silences));
+    }
+
+    [Fact]
     public async Task A_call_beside_a_watch_times_out_in_time_and_the_client_rests_again()
     {
+        Open();
         _ = Send(ClientCallKind.Watch, timeoutMs: 50_000);
         Pass(5_000);
         Task<EndpointReply> query = Send(ClientCallKind.Query, timeoutMs: 300);
@@ -71,6 +88,7 @@ public sealed class SweepTests : IDisposable
     [Fact]
     public void The_wait_of_a_watch_does_not_count_as_silence_for_a_later_call()
     {
+        Open();
         _ = Send(ClientCallKind.Watch, timeoutMs: 50_000);
         Pass(5_000);
         _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
@@ -84,6 +102,7 @@ public sealed class SweepTests : IDisposable
     [Fact]
     public async Task A_node_is_found_silent_after_a_watch_was_cancelled()
     {
+        Open();
         using var watcher = new CancellationTokenSource();
         _ = Send(ClientCallKind.Watch, timeoutMs: 50_000, watcher.Token);
         await watcher.CancelAsync();
@@ -109,6 +128,8 @@ public sealed class SweepTests : IDisposable
 
     private static async Task AssertOverdueAsync(Task<EndpointReply> call) =>
         Assert.Equal(Delivery.NotSent, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
+
+    private void Open() => _stream.Attach(new BreakingStream());
 
     private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default)
     {

@@ -6,6 +6,7 @@ namespace ReplicatedState.Client.Tests.Scripted;
 /// <summary>Nodes that answer by a script instead of over a network. Sessions are opened unless the script says otherwise.</summary>
 internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : IClientEndpointFactory
 {
+    private readonly ConcurrentDictionary<string, Action> _onSilence = [];
     private int _sessions;
 
     public ScriptedCluster(Func<Sent, EndpointReply> script)
@@ -22,6 +23,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>The addresses whose circuits the client has closed, in order.</summary>
     public ConcurrentQueue<string> Encouraged { get; } = new();
 
+    /// <summary>The addresses at which the client has ended the waiting calls, in order. The scripted ones go on waiting.</summary>
+    public ConcurrentQueue<string> Ended { get; } = new();
+
     public int SessionsOpened => _sessions;
 
     /// <summary>Whether requests to open a session succeed without asking the script.</summary>
@@ -32,6 +36,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
 
     /// <summary>Tells the client the addresses of the members, separated by commas.</summary>
     public Action<string> NameMembers { get; private set; } = static _ => { };
+
+    /// <summary>Tells the client that calls wait at a node that sends nothing.</summary>
+    public void ReportSilence(string address) => _onSilence[address]();
 
     public IClientEndpoint Create(string address) => new Endpoint(this, address);
 
@@ -47,7 +54,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     {
         public string Address { get; } = address;
 
-        public Action? OnSilence { get; set; }
+        public Action? OnSilence { set => cluster._onSilence[Address] = value!; }
 
         public Action<string>? OnMembers { set => cluster.NameMembers = value!; }
 
@@ -73,7 +80,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
 
         public void Encourage() => cluster.Encouraged.Enqueue(Address);
 
-        public void EndCalls(string reason) => throw new NotSupportedException("No scripted node reports a silence.");
+        public void EndCalls(string reason) => cluster.Ended.Enqueue(Address);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -89,6 +89,30 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_watch_does_not_wait_for_a_frozen_nodes_connection()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        var watched = new ScriptedNode(static (node, request) =>
+        {
+            if (request.Kind == RequestKind.Watch)
+                node.Kept.Enqueue(request);
+            else
+                ScriptedNode.Answer(request);
+        });
+        await using NodeHost leader = await StartAsync(watched);
+        await using ReplicatedStateClient client = ClientOf(frozen.LocalEndpoint.ToString()!, leader.Address);
+        using var enough = new CancellationTokenSource();
+
+        Task watch = EventWatch.WatchAsync(client.Machine(), 1, "Sold", static (ref reader) => reader.ReadInt32(), EventPosition.First)
+            .ToListAsync(enough.Token).AsTask();
+
+        await Wait.UntilAsync(() => !watched.Kept.IsEmpty, "the other node has the watch");
+        await enough.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watch);
+    }
+
+    [Fact]
     public async Task A_read_that_any_node_may_answer_does_not_wait_for_a_frozen_nodes_connection()
     {
         // The system completes a frozen process's connections, and nothing answers on them.

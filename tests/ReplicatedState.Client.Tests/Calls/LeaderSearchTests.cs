@@ -1,0 +1,40 @@
+using ReplicatedState.Client.Tests.Scripted;
+
+namespace ReplicatedState.Client.Tests.Calls;
+
+/// <summary>Node a:1 is silent. The other nodes answer at once, so each search has ended when the silence has been reported.</summary>
+public sealed class LeaderSearchTests
+{
+    /// <summary>Each row gives the answers of b:1, c:1 and d:1: the leader that the node names, or what it does instead.</summary>
+    [Theory]
+    [InlineData("c:1", "leads", "c:1", "c:1")]
+    [InlineData("a:1", "leads", "a:1", "c:1")]
+    [InlineData("d:1", "leads", "down", "c:1")]
+    [InlineData("c:1", "down", "no leader", "c:1")]
+    [InlineData("c:1", "overloaded", "c:1", "c:1")]
+    [InlineData("c:1", "a:1", "a:1", "a:1")]
+    [InlineData("c:1", "down", "a:1", "a:1")]
+    [InlineData("a:1", "down", "c:1", "a:1")]
+    [InlineData("c:1", "no leader", "no leader", "a:1")]
+    public async Task Calls_move_to_a_named_leader_that_confirms_it_or_that_no_node_contradicts(string b, string c, string d, string next)
+    {
+        Dictionary<string, string> answers = new() { ["b:1"] = b, ["c:1"] = c, ["d:1"] = d };
+        var cluster = new ScriptedCluster(sent => sent.Kind != ClientCallKind.CloseSession ? Reply.Ok(sent.Address)
+            : answers.GetValueOrDefault(sent.Address, "leads") switch
+            {
+                "leads" => Reply.Ok(),
+                "down" => Reply.NotSent(),
+                "no leader" => Reply.Of(ReplyStatus.NoLeader),
+                "overloaded" => Reply.Of(ReplyStatus.Overloaded),
+                var named => Reply.NotLeader(named),
+            });
+        await using var client = new TestClient(cluster, configure: null, "a:1", "b:1", "c:1", "d:1");
+        await client.CommandAsync("x");
+
+        cluster.ReportSilence("a:1");
+
+        Assert.Equal(next == "a:1" ? [] : ["a:1"], cluster.Ended);
+        Assert.Distinct(cluster.Log.Where(static sent => sent.Kind == ClientCallKind.CloseSession).Select(static sent => sent.Address));
+        Assert.Equal(next, await client.CommandAsync("y"));
+    }
+}
