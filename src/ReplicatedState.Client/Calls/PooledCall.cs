@@ -16,7 +16,7 @@ internal abstract class PooledCall<TCall> : RetriedCall
     /// <summary>The encoded call, which the caller owns.</summary>
     protected RequestBuffer? Request { get; set; }
 
-    protected override bool MayPoll => Request!.Written.Length <= CallWindow.SmallBytesMax;
+    protected override bool IsSmall => Request!.Written.Length <= CallWindow.SmallBytesMax;
 
     /// <summary>Takes a call for a machine from the pool.</summary>
     public static TCall Rent(CallEnvironment environment, MachineRoute route)

@@ -1,3 +1,4 @@
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 
 namespace ReplicatedState.Client.Calls;
@@ -28,6 +29,8 @@ internal abstract partial class RetriedCall
         {
             MayHaveExecuted |= reply.Delivery == Delivery.Lost;
             Failures.NoteUnanswered(reply, endpoint);
+            if (reply.Message == ClusterPin.JustMoved)
+                return RetryAtOnce(); // this node may be the only one of the next cluster
             if (wasRedirected)
                 ForgetRefusers();
             Preferred.Leave(endpoint);
@@ -80,7 +83,11 @@ internal abstract partial class RetriedCall
             case ReplyStatus.StaleRead:
                 ForgetRefusers();
                 Preferred.Leave(endpoint);
-                return RetryLater();
+
+                // After an election's time the delays are long, and another node may have a leader. Limited retries are saved for them.
+                return _hasLostPatience && IsSmall && Environment.Options.Resilience.MaxRetries is null
+                    ? Retry(_schedule.OnAnotherNode(Environment.Directory.Count))
+                    : RetryLater();
 
             case ReplyStatus.Overloaded:
                 // A full queue usually drains quickly. A node that stays overloaded may have lost its leadership because of it.

@@ -73,8 +73,11 @@ internal abstract partial class RetriedCall
     /// <summary>Where the call waits while it finds no leader; null if it needs none.</summary>
     protected virtual RetryWait? LeaderWait => null;
 
+    /// <summary>Whether an attempt is cheap to send.</summary>
+    protected virtual bool IsSmall => true;
+
     /// <summary>Whether the call may ask often during an election: an attempt is cheap, and its result helps the others.</summary>
-    protected virtual bool MayPoll => true;
+    protected virtual bool MayPoll => IsSmall;
 
     /// <summary>The cancellations of calls like this one; null if they say nothing about the node.</summary>
     protected virtual CancelledCalls? Cancelled => null;

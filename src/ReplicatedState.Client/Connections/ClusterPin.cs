@@ -9,6 +9,9 @@ namespace ReplicatedState.Client.Connections;
 /// </remarks>
 internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 {
+    /// <summary>Why calls weren't sent that were meant for the former cluster. It says nothing against their node.</summary>
+    public const string JustMoved = "the call wasn't sent, because the client has just moved to another cluster";
+
     /// <summary>How long the members may be down while another cluster answers.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
@@ -67,7 +70,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
             NoteContact();
     }
 
-    /// <summary>Why an opened stream gets no calls; null if it may. A node of an earlier release names no cluster, and gets them.</summary>
+    /// <summary>Why a stream's node gets no calls; null if it may. A node of an earlier release names no cluster, and gets them.</summary>
     /// <param name="stream">The stream.</param>
     /// <param name="onMove">Called with the former and the new cluster, if this stream causes a move.</param>
     public string? Refusal(CallStream stream, Action<ClusterIdentity, ClusterIdentity> onMove)
@@ -100,9 +103,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
             }
 
             NoteContact();
-
-            // The stream's queued commands may carry sessions of the former cluster.
-            return stream.Moves == _moves ? null : $"the call wasn't sent, because the client has just moved to the cluster {_identity}";
+            return null;
         }
     }
 

@@ -94,7 +94,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
         // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
         if (request.Owner is { IsAbandoned: true })
-            return ValueTask.FromResult(EndpointReply.NotSent("the client has just moved to another cluster"));
+            return ValueTask.FromResult(EndpointReply.NotSent(ClusterPin.JustMoved));
         return stream?.SendAsync(request, cancellationToken) ?? ValueTask.FromResult(EndpointReply.NotSent("the connection is closed"));
     }
 
@@ -172,7 +172,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private void LeaveConnectionOf(CallStream old)
     {
         bool isOfNoUse = old.IsClosed || old.IsMisdirected || old.IsNodeUnavailable;
-        if (isOfNoUse)
+        if (isOfNoUse && old.Moves == _cluster.Moves)
             _connections.Choice?.Leave();
         if (old is { IsClosed: true, IsThroughGateway: false })
         {
@@ -230,6 +230,14 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
 
         _opening.OnOpened();
+
+        // The stream's queued commands may carry sessions of the former cluster.
+        if (stream.Moves != _cluster.Moves)
+        {
+            stream.End(ClusterPin.JustMoved);
+            return;
+        }
+
         LogOpened(_logger, Address, stream.Transport);
         string end = await stream.ServeAsync().ConfigureAwait(false);
         _cluster.OnEnded();

@@ -10,11 +10,12 @@ public sealed class ElectionPollTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_single_call_repeats_its_second_delay_for_three_seconds_and_then_backs_off(bool isCommand)
+    public async Task A_single_call_repeats_its_second_delay_for_three_seconds_and_then_asks_all_nodes_between_growing_delays(bool isCommand)
     {
         await RunAsync(client => isCommand ? client.CommandAsync("x") : client.QueryAsync("x"), electedAtMs: 5000);
 
-        Assert.Equal([0, .. Enumerable.Range(0, 16).Select(static poll => 100 + (200 * poll)), 3500, 4300, 5900], _attemptsMs);
+        int[] polls = [.. Enumerable.Range(0, 15).Select(static poll => 100 + (200 * poll))];
+        Assert.Equal([0, .. polls, 3100, 3100, 3100, 3500, 3500, 3500, 4300, 4300, 4300, 5900], _attemptsMs);
     }
 
     [Fact]
@@ -31,9 +32,9 @@ public sealed class ElectionPollTests
     [InlineData(9000, null)]
     public async Task A_large_call_or_one_with_limited_retries_backs_off_at_once(int bytes, int? retries)
     {
-        await RunAsync(client => client.CommandAsync(new string('x', bytes)), electedAtMs: 1600, retries);
+        await RunAsync(client => client.CommandAsync(new string('x', bytes)), electedAtMs: 5000, retries);
 
-        Assert.Equal([0, 100, 300, 700, 1500, 3100], _attemptsMs);
+        Assert.Equal([0, 100, 300, 700, 1500, 3100, 6300], _attemptsMs);
     }
 
     [Fact]
@@ -52,9 +53,20 @@ public sealed class ElectionPollTests
         Assert.InRange(_attemptsMs[^1], 10_000, 15_000);
     }
 
+    [Theory]
+    [InlineData("a:1")]
+    [InlineData("b:1")]
+    [InlineData("c:1")]
+    public async Task After_a_long_outage_nodes_without_a_leader_cost_no_further_delay(string restored)
+    {
+        await RunAsync(client => client.CommandAsync("x"), electedAtMs: 6000, only: restored);
+
+        Assert.Equal(9100, _attemptsMs[^1]);
+    }
+
     /// <summary>Without the test's context, a timer continues its call at once.</summary>
     private Task RunAsync(
-        Func<TestClient, Task> begin, int electedAtMs, int? retries = null, string? halted = null) => Task.Run(async () =>
+        Func<TestClient, Task> begin, int electedAtMs, int? retries = null, string? halted = null, string? only = null) => Task.Run(async () =>
     {
         int nowMs = 0;
         var cluster = new ScriptedCluster(sent =>
@@ -63,7 +75,7 @@ public sealed class ElectionPollTests
                 _attemptsMs.Add(nowMs);
             if (halted is not null && sent.Address != "a:1")
                 return sent.Address == halted ? Reply.Of(ReplyStatus.MachineHalted) : Reply.NotSent();
-            return nowMs < electedAtMs ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok();
+            return nowMs < electedAtMs || (only ?? sent.Address) != sent.Address ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok();
         });
         await using var client =
             new TestClient(cluster, options => (options.Resilience.Jitter, options.Resilience.MaxRetries) = (static () => 1, retries));

@@ -1,4 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Tests.Scripted;
@@ -65,6 +68,27 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
             [(RequestKind.OpenSession, 0), (RequestKind.Command, 9)],
             CallsOf(successor).Select(static request => (request.Kind, (int)request.Session)));
         await second.LoggedAsync($"moves from the cluster {Own}/0 to {Other}/{epoch}");
+    }
+
+    [Fact]
+    public async Task A_client_that_moves_stays_at_the_node_of_the_next_cluster()
+    {
+        // The second node never answers, and the clock stands still, so a call that goes there never ends.
+        NodeHost first = await StartAsync(Node(Own));
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        using var loggers = new LoggerFactory([first.Log]);
+        await using var client = new ReplicatedStateClient(
+            new() { Endpoints = { first.Address, frozen.LocalEndpoint.ToString()! }, TimeProvider = new FakeTimeProvider() }, loggers);
+        await QueryAsync(client);
+        await StopAsync(first);
+        await first.LoggedAsync("ended:");
+        ScriptedNode restored = Node(Other, epoch: 1);
+        await StartAsync(restored, first.Port);
+
+        await QueryAsync(client).WaitAsync(Wait.Limit);
+
+        Assert.Single(CallsOf(restored));
     }
 
     [Fact]
