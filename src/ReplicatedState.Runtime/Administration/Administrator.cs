@@ -37,7 +37,8 @@ internal sealed class Administrator(
     private readonly List<OpenOrder> _arrived = [];
     private readonly List<(RaftId From, AdministrationMessage Answer)> _answers = [];
     private readonly List<OpenOrder> _open = [];
-    private readonly MembershipOrders _membership = new(node, view, peers, handshake.Heard, groups, space);
+    private readonly MembershipOrders _membership =
+        new(node, view, peers, handshake.Heard, groups, new QuorumCheck(node, peers, groups, space));
     private readonly LeadershipOrders _leadership = new(node, view, supervisor);
     private readonly SnapshotOrders _snapshots = new(node);
     private readonly StateOrders _states = new(node, supervisor);

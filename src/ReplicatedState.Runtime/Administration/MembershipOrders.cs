@@ -3,7 +3,6 @@ using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
-using ReplicatedState.Runtime.Space;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.SystemGroup.Commands;
 using ReplicatedState.Runtime.Wire;
@@ -17,7 +16,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// until the groups have followed the one before.
 /// </remarks>
 internal sealed class MembershipOrders(
-    NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups, DiskSpace space)
+    NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups, QuorumCheck quorum)
 {
     private const int RepeatAfterMs = 1000;
 
@@ -104,16 +103,16 @@ internal sealed class MembershipOrders(
         }
 
         // A learner, or a member that is still being added, can be removed at any time.
-        if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs, HoldsUpRemoval(cluster, member)))
+        if (HasArrivedAsVoter(system, member.Id) && MustWait(open, system, cluster, nowMs, quorum.HoldsUpRemoval(cluster, member)))
             return null;
         _ = cluster.Remove(member.Id, index: 0);
         bool isGuarded = !open.Order.Force && !open.IsProposed;
-        if (isGuarded && WhyAtRisk(system.Status, cluster, member, mustBeHeard: false) is { } risk)
+        if (isGuarded && quorum.WhyAtRisk(system.Status, cluster, member, mustBeHeard: false) is { } risk)
             // An order that was begun can't be refused any more.
             return open.IsBegun ? null : AdministrationOutcome.Refuse(AdministrationRefusal.QuorumAtRisk, risk);
 
         // The connection to a frozen or lost host stays open for a while. The order waits, because a new leader hasn't heard all yet.
-        if (isGuarded && WhyAtRisk(system.Status, cluster, member, mustBeHeard: true) is { } doubt)
+        if (isGuarded && quorum.WhyAtRisk(system.Status, cluster, member, mustBeHeard: true) is { } doubt)
         {
             open.Obstacle = AdministrationOutcome.Refuse(AdministrationRefusal.QuorumAtRisk, doubt);
             return null;
@@ -159,13 +158,13 @@ internal sealed class MembershipOrders(
         {
             // It isn't enough that the order was begun on another node: without having seen the new directory, this node can't tell whether
             // the recorded id is the old or the new one.
-            if (Answers(member) && cluster.Members.Values.Any(old => old.Name == name && old.Id != member.Id))
+            if (quorum.Answers(member) && cluster.Members.Values.Any(old => old.Name == name && old.Id != member.Id))
                 (open.Readmitted, open.IsBegun) = (member.Id, true); // its former id is still leaving
             if (open.Readmitted == member.Id)
                 return DoneWhenReached(cluster, $"'{name}' is readmitted with the id {member.Id}.");
             if (open.SettledAtMs == 0)
                 open.SettledAtMs = nowMs + RepeatAfterMs; // a stream to a node whose directory is gone breaks sooner
-            if (nowMs >= open.SettledAtMs && Answers(member))
+            if (nowMs >= open.SettledAtMs && quorum.Answers(member))
                 return AdministrationOutcome.Refuse(
                     AdministrationRefusal.MemberExists,
                     $"'{name}' runs with the id {member.Id} that is recorded: it was readmitted already, or never wiped.");
@@ -177,7 +176,7 @@ internal sealed class MembershipOrders(
         }
 
         // A node with a copied node_id looks like a wiped one. The order waits, because a stream outlives a lost host for a while.
-        if (Answers(member) && greeting.PeerAddress != member.PeerAddress)
+        if (quorum.Answers(member) && greeting.PeerAddress != member.PeerAddress)
         {
             open.Obstacle = AdministrationOutcome.Refuse(
                 AdministrationRefusal.MemberExists,
@@ -191,7 +190,7 @@ internal sealed class MembershipOrders(
         bool isAbandoned = greetings.IsWipedThere(name)
             && peers.Find(member.Id) is not { IsConnected: true }
             && !HasArrivedAsVoter(system, member.Id);
-        if (!isAbandoned && MustWait(open, system, cluster, nowMs, HoldsUpRemoval(cluster, member)))
+        if (!isAbandoned && MustWait(open, system, cluster, nowMs, quorum.HoldsUpRemoval(cluster, member)))
             return null;
         Member readmitted = Founding.Describe(greeting) with { Labels = member.Labels };
         _ = cluster.Replace(member.Id, readmitted, index: 0, groups.Level);
@@ -199,8 +198,6 @@ internal sealed class MembershipOrders(
         Propose(open, system, cluster, new ReplaceMember(member.Id, readmitted), nowMs);
         return null;
     }
-
-    private bool Answers(Member member) => member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true };
 
     private void Propose<TCommand>(OpenOrder open, GroupReplica system, SystemState cluster, TCommand command, long nowMs)
         where TCommand : ISystemCommand<TCommand>
@@ -229,17 +226,10 @@ internal sealed class MembershipOrders(
         return true;
     }
 
-    /// <summary>Whether another member's removal waits for a majority of the remaining voters, and this one is missing.</summary>
-    private bool HoldsUpRemoval(SystemState cluster, Member member) =>
-        member.Standing == MemberStanding.Voter
-        && !Answers(member)
-        && cluster.Members.Values.Any(static other => other.Standing == MemberStanding.Leaving)
-        && !Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter)).HasQuorum(voter => Answers(cluster.Members[voter]));
-
     /// <summary>What a change may be waiting for, as sentences that each begin with a space.</summary>
     private string Delay(SystemState cluster) => string.Concat(cluster.Members.Values.Select(member =>
         member.Standing == MemberStanding.Leaving ? $" '{member.Name}' is leaving."
-        : Answers(member) ? ""
+        : quorum.Answers(member) ? ""
         : $" '{member.Name}' doesn't answer."));
 
     private AdministrationOutcome? DoneWhenReached(SystemState cluster, string message) =>
@@ -260,35 +250,6 @@ internal sealed class MembershipOrders(
     /// The system group is the last to promote a member. Until then its addition is the change under way, which never ends if it is lost.
     /// </summary>
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
-
-    private string? WhyAtRisk(GroupStatus system, SystemState cluster, Member leaving, bool mustBeHeard)
-    {
-        if (leaving.Standing != MemberStanding.Voter)
-            return null;
-        int voters = 0;
-        int reachable = 0;
-        foreach (Member member in cluster.Members.Values)
-        {
-            if (member.Standing != MemberStanding.Voter || member.Id == leaving.Id)
-                continue;
-            voters++;
-
-            // A stall may end soon, and the change itself waits for that.
-            bool isSelf = member.Id == node.Identity.RaftId;
-            PeerStatus? peer = system.Peers.FirstOrDefault(known => known.Id == member.Id);
-            RefusalKind refusal = Refusals.KindOf(isSelf ? space.Refusal : peer?.Refusal);
-            bool answers = Answers(member) && (isSelf || !mustBeHeard || peer?.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs);
-            if (answers && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
-                reachable++;
-        }
-
-        if (reachable <= voters / 2)
-            return $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
-                + "and take entries now, so no change could be committed.";
-        return groups.GroupThatNeeds(leaving.Id) is { } group
-            ? $"Besides '{leaving.Name}', no voter has a usable state of the group '{group}': they are halted or in quarantine."
-            : null;
-    }
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
         greetings.NewcomerNamed(name) is { } greeting

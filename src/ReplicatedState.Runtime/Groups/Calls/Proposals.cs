@@ -82,7 +82,7 @@ internal sealed class Proposals(
             return;
         }
 
-        if (leads && (space.Refusal ?? reports.WhyNothingCommits ?? memory.Refusal) is { } lack)
+        if (leads && (space.Refusal ?? reports.LackOfSpace ?? memory.Refusal) is { } lack)
         {
             Refuse(ReplyStatus.Overloaded, lack);
             return;

@@ -81,7 +81,7 @@ internal sealed class LogTime(
     /// </summary>
     private void ProposeTickIfDue(ulong lastIndex, long nowMs)
     {
-        if (space.IsLow || reports.WhyNothingCommits is not null
+        if (space.IsLow || reports.LackOfSpace is not null
             || machine.HaltReason is not null || machine.Applied != lastIndex || !machine.IsFilled)
             return;
         if (_clocks.MedianMs is not { } logTimeMs)

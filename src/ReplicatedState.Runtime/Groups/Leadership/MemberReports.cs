@@ -14,7 +14,7 @@ internal sealed class MemberReports(long freshMs)
     private readonly Dictionary<RaftId, long> _seenAtMs = [];
 
     /// <summary>The refusal of a voter without space, if the other voters that are up are no majority; otherwise null.</summary>
-    public string? WhyNothingCommits { get; private set; }
+    public string? LackOfSpace { get; private set; }
 
     /// <summary>Records a member's report.</summary>
     public void Take(RaftId from, in ReplicaReport report, long nowMs)
@@ -29,7 +29,7 @@ internal sealed class MemberReports(long freshMs)
     {
         _reports.Clear();
         _seenAtMs.Clear();
-        WhyNothingCommits = null;
+        LackOfSpace = null;
     }
 
     /// <summary>
@@ -46,7 +46,7 @@ internal sealed class MemberReports(long freshMs)
                 _seenAtMs[member] = nowMs;
         }
 
-        WhyNothingCommits = FindLackOfSpace(core.Status, nowMs);
+        LackOfSpace = FindLackOfSpace(core.Status, nowMs);
     }
 
     /// <summary>Records a sign of life that didn't pass the core.</summary>
