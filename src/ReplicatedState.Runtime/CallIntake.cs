@@ -138,7 +138,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         }
         catch (UnknownCommandException unknown)
         {
-            Reject(request, ReplyStatus.UnknownCommand, unknown.Message);
+            RejectUnknown(request, ReplyStatus.UnknownCommand, unknown.Message);
         }
         catch (InvalidCommandException invalid)
         {
@@ -166,7 +166,18 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         else if (expected)
             Reject(request, ReplyStatus.NoLeader, WhyNotRunYet());
         else
-            Reject(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.");
+            RejectUnknown(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.");
+    }
+
+    /// <summary>A node that is out of touch may have missed a new machine or version. Its refusal would end every call for those.</summary>
+    private void RejectUnknown(NodeRequest request, ReplyStatus status, string message)
+    {
+        bool isOutOfTouch = parts.Supervisor is { IsRemoved: true } or { Superseded: not null }
+            || parts.Groups.Find(GroupId.System)?.Status is null or { Leader.IsNone: true } or { IsLeaderSilent: true };
+        if (isOutOfTouch)
+            Reject(request, ReplyStatus.NoLeader, $"Node '{_node.Options.Name}' hears no leader, so this may be out of date: {message}");
+        else
+            Reject(request, status, message);
     }
 
     private string WhyNotRunYet()

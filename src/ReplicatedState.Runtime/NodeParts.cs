@@ -214,8 +214,11 @@ internal sealed class NodeParts
     {
         // Removing the recovered node here would make this one forget the recovery.
         request = _audit.Watch(request);
-        if (Supervisor.Superseded is { } superseded)
-            request.Complete(AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, superseded));
+        string? refusal = Supervisor.Superseded ?? (Supervisor.IsRemoved && request.Order.Action != AdministrationAction.TakeSnapshot
+            ? $"Node '{Node.Options.Name}' isn't a member of the cluster. Send the request to a member."
+            : null);
+        if (refusal is not null)
+            request.Complete(AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, refusal));
         else
             _administrator.Submit(request);
     }

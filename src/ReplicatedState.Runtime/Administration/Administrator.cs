@@ -65,7 +65,7 @@ internal sealed class Administrator(
         if (message.Order is { } order)
         {
             long deadlineMs = node.Clock.MonotonicMs + Math.Max(1, order.TimeoutMs);
-            Arrive(new OpenOrder(order, deadlineMs, outcome => Send(from, AdministrationMessage.Answer(message.Id, outcome)))
+            Arrive(new OpenOrder(order, deadlineMs, outcome => TrySend(from, AdministrationMessage.Answer(message.Id, outcome)))
             {
                 AskedBy = from,
                 Id = message.Id,
@@ -200,7 +200,7 @@ internal sealed class Administrator(
             };
         }
 
-        if (status.Leader.IsNone)
+        if (status.Leader.IsNone || status.IsLeaderSilent)
             return null;
         if (!open.AskedBy.IsNone)
             return new AdministrationOutcome(
@@ -216,21 +216,17 @@ internal sealed class Administrator(
         if (leader.IsNone || (leader == open.PassedTo && nowMs < open.PassAgainAtMs))
             return;
         // A node that received the order before, possibly this same leader, may have carried it out while its answer was lost.
-        bool isRepeated = open.IsBegun = MayGoOn(open);
-        open.PassAgainAtMs = nowMs + RepeatAfterMs;
-        open.PassedTo = leader;
-        if (!isRepeated)
-            open.FirstPassedTo = leader;
+        bool isBegun = MayGoOn(open);
+        RaftId first = isBegun ? open.FirstPassedTo : leader;
+
         // A leader takes a repeated stepdown for done by the leader before it.
-        if (open.Order.Action == AdministrationAction.TransferLeadership && leader == open.FirstPassedTo)
-            isRepeated = false;
-        Send(
-            leader,
-            AdministrationMessage.Request(
-                open.Id, isRepeated, open.Order with { TimeoutMs = (int)Math.Max(1, (open.DeadlineMs - nowMs) * 9 / 10) }));
+        bool isRepeated = isBegun && !(open.Order.Action == AdministrationAction.TransferLeadership && leader == first);
+        AdministrationOrder order = open.Order with { TimeoutMs = (int)Math.Max(1, (open.DeadlineMs - nowMs) * 9 / 10) };
+        if (TrySend(leader, AdministrationMessage.Request(open.Id, isRepeated, order)))
+            (open.IsBegun, open.PassedTo, open.FirstPassedTo, open.PassAgainAtMs) = (isBegun, leader, first, nowMs + RepeatAfterMs);
     }
 
-    private void Send(RaftId to, AdministrationMessage message) => sender.TrySend(to, Lane.Control, FrameKind.Administration, message);
+    private bool TrySend(RaftId to, AdministrationMessage message) => sender.TrySend(to, Lane.Control, FrameKind.Administration, message);
 
     private AdministrationOutcome? Missing(string? group)
     {
