@@ -89,7 +89,7 @@ internal sealed class ClusterReconciler(
     private bool UpdateMembers(GroupReplica system, SystemState cluster)
     {
         bool proposed = UpdateMember(system, cluster, handshake.Own());
-        foreach (Greeting heard in handshake.Heard.Latest)
+        foreach (Greeting heard in handshake.Heard.NewerThan(cluster))
             proposed |= UpdateMember(system, cluster, heard);
         return proposed;
     }

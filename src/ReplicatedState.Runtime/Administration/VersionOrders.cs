@@ -83,7 +83,7 @@ internal sealed class VersionOrders(
     {
         if (!IsCurrent(cluster, handshake.Own()))
             return false;
-        foreach (Greeting heard in handshake.Heard.Latest)
+        foreach (Greeting heard in handshake.Heard.NewerThan(cluster))
         {
             if (!IsCurrent(cluster, heard))
                 return false;

@@ -57,7 +57,7 @@ internal sealed class GroupParts
 
         StateMachineDefinition? definition = services.Machines.DefinitionOf(group.Machine);
         var statistics = new CallStatistics(isStriped: definition is { Manifest.ConcurrentQueries: true });
-        Completions = new Completions(group.Id, node, view, services.Admission, statistics, calls);
+        Completions = new Completions(group.Id, node, view, services.Peers, services.Admission, statistics, calls);
         var waiters = new ProposalWaiters(Completions);
         var pendingWatches = new PendingWatches(Completions);
         Reads = new PendingReads(node, group.Id, Completions);

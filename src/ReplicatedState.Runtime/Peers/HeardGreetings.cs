@@ -12,6 +12,10 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     private const int WipedFreshMs = 10_000;
     private readonly Lock _gate = new();
     private readonly SortedDictionary<RaftId, Greeting> _heard = [];
+
+    /// <summary>Each node's record at the time of its latest greeting.</summary>
+    private readonly Dictionary<RaftId, Member?> _recordsThen = [];
+
     private readonly Dictionary<RaftId, PeerClaim> _claims = [];
     private readonly Dictionary<RaftId, string> _movedTo = [];
     private readonly SortedDictionary<RaftId, NodePlace> _hearsay = [];
@@ -30,6 +34,16 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
             lock (_gate)
                 return [.. _heard.Values];
         }
+    }
+
+    /// <summary>
+    /// <see cref="Latest"/> without the greetings that may be older than the records: the node is gone, and its record has changed since.
+    /// </summary>
+    public List<Greeting> NewerThan(SystemState cluster)
+    {
+        lock (_gate)
+            return [.. _heard.Values.Where(heard =>
+                _claims[heard.Node].HasStreams || Equals(_recordsThen[heard.Node], cluster.Members.GetValueOrDefault(heard.Node)))];
     }
 
     /// <summary>The addresses that nodes named when they last connected, including new addresses that aren't accepted yet.</summary>
@@ -125,7 +139,7 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         PeerClaim? claim;
         lock (_gate)
         {
-            _heard[other.Node] = other;
+            (_heard[other.Node], _recordsThen[other.Node]) = (other, view.MemberOf(other.Node));
             if (other.Cluster is null)
                 _newcomers[other.Name] = other.Node;
             _movedTo.Remove(other.Node);

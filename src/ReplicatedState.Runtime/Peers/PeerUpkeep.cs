@@ -93,22 +93,22 @@ internal sealed class PeerUpkeep(
 
     private List<(string Name, string Address, RaftId Id)> Recorded(SystemState cluster, List<Greeting> notRecorded)
     {
-        var wanted = new SortedDictionary<string, (string, string, RaftId)>(StringComparer.Ordinal);
+        // Without the records, a member can't be told from a replaced node of its name that still runs. So both are dialled.
+        List<(string Name, string Address, RaftId Id)> wanted = [.. notRecorded
+            .OrderByDescending(heard => handshake.Heard.HasStreamFrom(heard.Node))
+            .DistinctBy(static heard => (heard.Name, heard.PeerAddress))
+            .Select(static heard => (heard.Name, heard.PeerAddress, heard.Node))];
         foreach (Member member in cluster.Members.Values)
         {
-            // A name that has passed to another id is dialled once, with the current id. Records that are still being read may contain an
-            // earlier node with this node's name and address.
-            if (member.Id != node.Identity.RaftId && member.Name != node.Options.Name && cluster.MemberNamed(member.Name) == member)
-                wanted[member.Name] = (member.Name, member.PeerAddress, member.Id);
+            // A name that has passed to another id is dialled with the current id.
+            if (cluster.MemberNamed(member.Name) == member && notRecorded.TrueForAll(heard => heard.Name != member.Name))
+                wanted.Add((member.Name, member.PeerAddress, member.Id));
         }
 
-        foreach (Greeting member in notRecorded)
-        {
-            if (member.Name != node.Options.Name)
-                wanted[member.Name] = (member.Name, member.PeerAddress, member.Node);
-        }
-
-        return [.. wanted.Values];
+        // Records that are still being read may contain an earlier node with this node's name and address.
+        return [.. wanted
+            .Where(peer => peer.Id != node.Identity.RaftId && peer.Name != node.Options.Name)
+            .OrderBy(static peer => peer.Name, StringComparer.Ordinal)];
     }
 
     /// <summary>
@@ -136,10 +136,18 @@ internal sealed class PeerUpkeep(
 
         foreach (Member member in cluster.Members.Values)
         {
-            if (member.Id == node.Identity.RaftId
-                || cluster.MemberNamed(member.Name) != member
-                || peers.At(member.Name, member.PeerAddress)?.IsSilent(node.Clock.MonotonicMs) != true)
+            Peer? recorded = peers.At(member.Name, member.PeerAddress);
+            if (member.Id == node.Identity.RaftId || cluster.MemberNamed(member.Name) != member || recorded is { IsConnected: true })
                 continue;
+
+            // Records that are being read pass through former addresses. A working link stays until the recorded one works.
+            if (recorded?.IsSilent(node.Clock.MonotonicMs) != true)
+            {
+                if (peers.Find(member.Id) is { IsConnected: true } working)
+                    elsewhere.Add((member.Name, working.Address, member.Id));
+                continue;
+            }
+
             IEnumerable<string> configured = node.Options.Peers.Where(peer => peer.Name == member.Name).Select(static peer => peer.Address);
             string? told = addresses.Known.GetValueOrDefault(member.Id);
             elsewhere.AddRange(configured

@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
@@ -59,6 +60,65 @@ public sealed class MovedMemberTests
         Assert.Equal(0, moved.Log.Count("SecondNode"));
     }
 
+    /// <summary>The stored commit index lags, so the records go through the dead addresses of the move before.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_cluster_that_moves_as_a_whole_again_keeps_its_first_leader(ulong seed)
+    {
+        TestCluster cluster = TestCluster.Formed(3, seed);
+        for (int port = 2; port <= 4; port++)
+        {
+            MoveAll(cluster, port);
+            cluster.StepUntil(() => cluster.Nodes.Any(static node => node.Leads("system")));
+            TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
+            ulong term = leader.Group("system")!.Term;
+
+            cluster.RunFor(10_000);
+
+            Assert.Equal((true, term), (leader.Leads("system"), leader.Group("system")!.Term));
+            Assert.Equal(cluster.Nodes.Select(static node => node.Address).Order(), RecordedAddresses(leader).Order());
+        }
+    }
+
+    [Fact]
+    public void A_follower_names_the_leaders_new_address_before_it_is_recorded()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        for (int port = 2; port <= 9; port++)
+        {
+            MoveAll(cluster, port);
+            cluster.StepUntil(() => cluster.IsSettled);
+            TestNode follower = cluster.Nodes.First(static node => !node.Leads());
+            bool isRecorded = RecordedAddresses(follower).Contains(cluster.Leader.Address);
+            TestCall call = follower.Command(Tally.Add("a", 1));
+            cluster.StepUntil(() => call.IsComplete);
+
+            Assert.Equal(cluster.Leader.Address, call.LeaderAddress);
+            if (!isRecorded)
+                return;
+        }
+
+        Assert.Fail("The system group always had its leader first.");
+    }
+
+    [Fact]
+    public void A_new_leader_does_not_record_the_address_at_which_it_last_heard_a_member()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode[] nodes = [.. cluster.Nodes.OrderByDescending(static node => node.Leads("system"))];
+        cluster.Network.Isolate("moved:2", [nodes[1].Address]);
+        Move(cluster, nodes[2], "moved:2");
+        cluster.RunUntil(() => RecordedAddresses(nodes[1]).Contains("moved:2"));
+
+        nodes[0].Administer(AdministrationAction.TransferLeadership, nodes[1].Name, group: "system");
+        cluster.RunUntil(() => nodes[1].Leads("system"));
+        cluster.RunFor(5_000);
+
+        Assert.Contains("moved:2", RecordedAddresses(nodes[0]));
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -90,6 +150,21 @@ public sealed class MovedMemberTests
         cluster.RunUntil(() => cluster.Nodes.All(node => node.Running!.Status.Members
             .All(member => member.IsConnected && member.PeerAddress == cluster.Nodes.Single(other => other.Name == member.Name).Address)));
         cluster.AssertReplicasBecomeEqual();
+    }
+
+    private static IEnumerable<string> RecordedAddresses(TestNode node) =>
+        node.Running!.Status.Members.Select(static member => member.PeerAddress);
+
+    private static void MoveAll(TestCluster cluster, int port)
+    {
+        cluster.Nodes.ForEach(static node => node.Kill());
+        cluster.RunFor(0);
+        PeerAddress[] peers = [.. cluster.Nodes.Select(node => new PeerAddress(node.Name, $"{node.Name}:{port}"))];
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Options = node.Options with { PeerAddress = $"{node.Name}:{port}", Peers = [.. peers] };
+            node.Start();
+        }
     }
 
     private static void Move(TestCluster cluster, TestNode node, string address)

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Telemetry;
@@ -10,7 +11,13 @@ namespace ReplicatedState.Runtime.Groups;
 /// Completes a group's calls: each one exactly once. This releases its payload and its place in the node's admission limit.
 /// </summary>
 internal sealed class Completions(
-    GroupId group, NodeContext node, ClusterView view, AdmissionLimit admission, CallStatistics statistics, CallTelemetry telemetry)
+    GroupId group,
+    NodeContext node,
+    ClusterView view,
+    PeerRegistry peers,
+    AdmissionLimit admission,
+    CallStatistics statistics,
+    CallTelemetry telemetry)
 {
     private ulong _leader;
     private int _calls;
@@ -85,7 +92,7 @@ internal sealed class Completions(
             Status = ReplyStatus.NotLeader,
             Message = $"Node {member?.Name ?? leader.ToString()} leads group {group}.",
             LeaderName = member?.Name,
-            LeaderAddress = member?.PeerAddress,
+            LeaderAddress = peers.Find(leader)?.Greeting?.PeerAddress ?? member?.PeerAddress, // a move is recorded later
         });
     }
 

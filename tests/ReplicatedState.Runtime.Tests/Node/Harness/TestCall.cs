@@ -21,6 +21,8 @@ internal sealed class TestCall : NodeRequest
 
     public string? LeaderName { get; private set; }
 
+    public string? LeaderAddress { get; private set; }
+
     public ulong Index { get; private set; }
 
     /// <summary>The cursor for the next page.</summary>
@@ -48,6 +50,7 @@ internal sealed class TestCall : NodeRequest
         Message = reply.Message;
         Code = reply.Code;
         LeaderName = reply.LeaderName;
+        LeaderAddress = reply.LeaderAddress;
         Index = reply.Index;
         NextCursor = reply.Cursor;
         Assert.Equal(1, ++Completions);
