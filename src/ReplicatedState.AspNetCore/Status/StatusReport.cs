@@ -12,6 +12,7 @@ internal sealed record StatusReport(
 internal sealed record ClusterReport(
     string Id,
     string? Guid,
+    uint Epoch,
     string? Leader,
     ulong Term,
     IReadOnlyList<MemberReport> Nodes,

@@ -30,6 +30,7 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
             new ClusterReport(
                 status.ClusterLabel,
                 status.Identity?.ClusterGuid?.ToString(),
+                status.Identity?.Epoch ?? 0,
                 mainReport?.LeaderId,
                 mainReport?.Term ?? 0,
                 [.. status.Members.Select(member => ReportOf(member, main))],

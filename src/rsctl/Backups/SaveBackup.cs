@@ -93,7 +93,8 @@ internal static class SaveBackup
         // Another cluster may answer at an advertised address, for example at this end of a tunnel.
         return views
             .Where(view => view.Status is not null && (call.Cluster.IsEndpoint(view) || first.HasMember(view)))
-            .Where(view => view.HasQuorum || call.Get(AllowStale))
+            .Where(view => (view.HasQuorum || call.Get(AllowStale)) && !view.IsSupersededAmong(views))
+            .Where(view => formed.Length == 0 || view.Guid == formed[0].Guid)
             .OrderByDescending(static view => view.HasQuorum ? long.MaxValue : view.Groups.Sum(group => group.Number("last_applied")))
             .ThenBy(view => prefersFollower ? view.Groups.Skip(1).Count(group => group.Text("role") == "leader") : 0)
             .DistinctBy(static view => view.NodeId)

@@ -32,8 +32,11 @@ internal static class UpgradeCommand
 
     private static async Task<int> ActivateAsync(Invocation call)
     {
-        NodeClient node = (await call.Cluster.ChooseAsync()).Client;
+        NodeView chosen = await call.Cluster.ChooseAsync();
+        NodeClient node = chosen.Client;
         Step[] steps = [.. Plan(await node.GetAsync("upgrade", call.Cluster.Timeout), call.Get(Group), call.Get(Version), call.Get(Level))];
+        if (steps.Length == 0 && !chosen.HasQuorum)
+            throw new ToolException(ExitCode.Unavailable, "Nothing was changed. Without a quorum, it is unknown what the members have.");
         if (steps.Length > 0 && !call.Get(Yes))
             throw new ToolException(
                 ExitCode.NotConfirmed,

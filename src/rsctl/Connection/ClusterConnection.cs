@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using ReplicatedState.Cli.Output;
 
 namespace ReplicatedState.Cli.Connection;
 
@@ -30,7 +31,10 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
             views.Add(view);
         }
 
-        return NodeView.Best(views);
+        NodeView best = NodeView.Best(views);
+        if (!best.HasQuorum)
+            Printer.Tell($"No endpoint has a quorum in all groups, so what '{best.NodeId}' knows may be out of date.");
+        return best;
     }
 
     /// <summary>Asks all endpoints at once, and optionally the other members at the addresses that they advertise.</summary>
@@ -41,22 +45,27 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
             return views;
         NodeView best = NodeView.Best(views);
         IEnumerable<Uri> others = best.Members
-            .Where(member => views.All(view => view.NodeId != member.Text("id")))
+            .Where(member => !views.Any(view => view.StandsFor(member)))
             .Select(member => UrlOf(member, best.Client.Url))
             .OfType<Uri>()
             .Except(endpoints);
-        return [.. views, .. await Task.WhenAll(others.Select(AskAsync))];
+
+        // The address of a member that is down may have been given to a node of another cluster.
+        return [.. views, .. (await Task.WhenAll(others.Select(AskAsync))).Select(view => view.Guid.Length == 0 || view.Guid == best.Guid
+            ? view
+            : new NodeView(view.Client, null, new(ExitCode.Unavailable, $"{view.Client.Name} belongs to another cluster, {view.Guid}.")))];
     }
 
     /// <summary>One certain member: among the endpoints, or at the address that it advertises.</summary>
     public async Task<NodeView> FindAsync(string name)
     {
         NodeView[] views = await AskAllAsync(withMembers: false);
-        if (views.FirstOrDefault(view => view.NodeId == name) is { } given)
-            return given;
         NodeView best = NodeView.Best(views);
-        JsonNode member = best.Members.FirstOrDefault(member => member.Text("id") == name)
-            ?? throw new ToolException(ExitCode.Failed, $"The cluster has no member '{name}'.");
+        JsonNode? member = best.Members.Where(named => named.Text("id") == name).MinBy(static named => named.Text("standing") == "leaving");
+        if (views.FirstOrDefault(view => member is null ? view.NodeId == name : view.StandsFor(member)) is { } given)
+            return given;
+        if (member is null)
+            throw new ToolException(ExitCode.Failed, $"The cluster has no member '{name}'.");
         NodeView? found = UrlOf(member, best.Client.Url) is { } url ? await AskAsync(url) : null;
         // Another cluster with the same names may answer there, for example at the other end of a tunnel.
         return found?.NodeId == name && found.Status!["stats"].Text("raft_id") == member.Text("raft_id")
@@ -71,7 +80,7 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
 
     /// <summary>Whether a member has answered, or was at least tried at the address that it advertises.</summary>
     public static bool HasAsked(JsonNode member, NodeView[] views) =>
-        views.Any(view => view.NodeId == member.Text("id"))
+        views.Any(view => view.StandsFor(member))
         || (UrlOf(member, NodeView.Best(views).Client.Url) is { } url && views.Any(view => view.Client.Url == url && view.Status is null));
 
     public void Dispose()

@@ -17,7 +17,18 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
     public bool HasQuorum =>
         Groups.Length > 0 && Groups.All(static group => group.Flag("has_quorum")) && Members.Any(member => member.Text("id") == NodeId);
 
-    public bool HasMember(NodeView other) => Members.Any(member => member.Text("raft_id") == (other.Status?["stats"]).Text("raft_id"));
+    private string RaftId => (Status?["stats"]).Text("raft_id");
+
+    /// <summary>Null for a node of a release that doesn't name it.</summary>
+    private long? Epoch => (long?)Status?["cluster"]?["epoch"];
+
+    public bool HasMember(NodeView other) => Members.Any(member => member.Text("raft_id") == other.RaftId);
+
+    /// <summary>Whether this is the member, or an empty node in its place. A node that the member has replaced has its name too.</summary>
+    public bool StandsFor(JsonNode member) => NodeId == member.Text("id") && (RaftId == member.Text("raft_id") || Guid.Length == 0);
+
+    /// <summary>Nodes that have missed a forced recovery may still have a quorum among themselves.</summary>
+    public bool IsSupersededAmong(IEnumerable<NodeView> views) => views.Any(other => other.Guid == Guid && other.Epoch > Epoch);
 
     public static async Task<NodeView> AskAsync(NodeClient client, TimeSpan timeout)
     {
@@ -35,8 +46,12 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
     /// <summary>The view that says most about the cluster: a leader's, if there is one.</summary>
     /// <exception cref="ToolException">No endpoint answered.</exception>
     public static NodeView Best(IReadOnlyList<NodeView> views) =>
-        views.Where(static view => view.Status is not null)
-            .MaxBy(static view => (view.HasQuorum, view.Status!["stats"].Text("role") == "leader", view.Groups.Length))
+        views.Where(view => view.Status is not null && !view.IsSupersededAmong(views))
+            .MaxBy(static view => (
+                view.HasQuorum,
+                view.Status!["stats"].Text("role") == "leader",
+                view.Groups.FirstOrDefault().Number("last_applied"), // of the cluster's records, which end at a node's removal
+                view.Groups.Length))
         ?? throw new ToolException(
             views.Max(static view => view.Failure!.Code), string.Join(' ', views.Select(static view => view.Failure!.Message).Distinct()));
 }

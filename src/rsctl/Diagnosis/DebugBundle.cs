@@ -63,8 +63,8 @@ internal static class DebugBundle
     {
         NodeView[] views = await cluster.AskAllAsync(withMembers: true);
         IEnumerable<Part> silentMembers = NodeView.Best(views).Members
+            .Where(member => !views.Any(view => view.StandsFor(member)))
             .Select(static member => member.Text("id"))
-            .Except(views.Select(static view => view.NodeId))
             .Select(static name => new Part(
                 name, null, "This member answered neither at an endpoint nor at an advertised address (http_addr, advertise_http)."));
         IEnumerable<Part> silentEndpoints =

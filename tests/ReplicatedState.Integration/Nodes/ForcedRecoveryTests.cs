@@ -54,12 +54,8 @@ public sealed class ForcedRecoveryTests
         await nodes.Process(old).SaysAsync("recovered by force");
         await AssertServesAsync(nodes, ids, to);
         Assert.Equal(survivor, await nodes.LeaderAsync());
-        Assert.Equal(
-            1,
-            (await BankProcess.StatusAsync(nodes.HttpPortOf(survivor)))!.Value
-                .GetProperty("cluster")
-                .GetProperty("total_nodes")
-                .GetInt32());
+        var cluster = (await BankProcess.StatusAsync(nodes.HttpPortOf(survivor)))!.Value.GetProperty("cluster");
+        Assert.Equal((1, 1), (cluster.GetProperty("total_nodes").GetInt32(), cluster.GetProperty("epoch").GetInt32()));
     }
 
     /// <summary>Raises the node's term, as a vote request before the outage would.</summary>

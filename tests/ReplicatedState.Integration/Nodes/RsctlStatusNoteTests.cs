@@ -1,7 +1,3 @@
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
-
 namespace ReplicatedState.Integration.Nodes;
 
 /// <summary>Trouble that leaves every node ready. The nodes are stand-ins that answer with a fixed status.</summary>
@@ -10,10 +6,10 @@ public sealed class RsctlStatusNoteTests
     [Fact]
     public async Task The_status_names_a_broken_link_between_followers_a_stall_and_a_silence()
     {
-        await using WebApplication leader = await StartAsync("n1", "leader", n3: """ "status": "active" """);
-        await using WebApplication follower = await StartAsync("n2", "follower", n3: """ "status": "inactive", "trouble": "refused" """);
+        await using StandInNode leader = await StartAsync("n1", "leader", n3: """ "status": "active" """);
+        await using StandInNode follower = await StartAsync("n2", "follower", n3: """ "status": "inactive", "trouble": "refused" """);
 
-        string table = await Rsctl.RunWithAsync([], "status", "-e", leader.Urls.Single(), "-e", follower.Urls.Single()).SucceedsAsync();
+        string table = await Rsctl.RunWithAsync([], "status", "-e", leader.Url, "-e", follower.Url).SucceedsAsync();
 
         string[] notes = table.ReplaceLineEndings("\n").Trim().Split("\n\n")[^1].Split('\n');
         Assert.Equal(
@@ -26,7 +22,7 @@ public sealed class RsctlStatusNoteTests
             notes);
     }
 
-    private static async Task<WebApplication> StartAsync(string name, string role, string n3)
+    private static Task<StandInNode> StartAsync(string name, string role, string n3)
     {
         string status = $$"""
             {
@@ -42,13 +38,6 @@ public sealed class RsctlStatusNoteTests
                 { "peer_id": "n4", "recently_active": false } ] } ]
             }
             """;
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        WebApplication node = builder.Build();
-        node.Urls.Add($"http://127.0.0.1:{Ports.Take()}");
-        node.MapGet("/consensus/status", () => Results.Text(status, "application/json"));
-        node.MapGet("/consensus/health/ready", static () => Results.Text("""{ "healthy": true }""", "application/json"));
-        await node.StartAsync();
-        return node;
+        return StandInNode.StartAsync(status);
     }
 }
