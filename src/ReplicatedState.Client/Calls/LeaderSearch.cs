@@ -5,7 +5,7 @@ namespace ReplicatedState.Client.Calls;
 /// calls leave that node. If they name the same one, it is only busy.
 /// </summary>
 internal sealed class LeaderSearch(
-    string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] anyNode, EndpointDirectory directory)
+    string? machine, PreferredEndpoint leader, PreferredEndpoint reader, PreferredEndpoint[] anyNode, CallEnvironment environment)
 {
     /// <summary>
     /// An id that no session has, so closing it has no effect. Only the leader executes the request, and every other node replies with the
@@ -59,7 +59,10 @@ internal sealed class LeaderSearch(
     {
         Dictionary<IClientEndpoint, Answer> answers = [];
         IClientEndpoint? likeliest = null;
-        foreach (IClientEndpoint node in directory.Besides(suspect))
+
+        // A node's own client may know only former addresses of the others, each of which costs a timeout.
+        IClientEndpoint? ownNode = environment.Options.OwnNode is null ? null : environment.Directory.First;
+        foreach (IClientEndpoint node in environment.Directory.Besides(suspect).OrderBy(other => other != ownNode))
         {
             if ((await AskOnceAsync(node).ConfigureAwait(false)).Leader is not { } named)
                 continue;
@@ -92,7 +95,7 @@ internal sealed class LeaderSearch(
         if (reply is not { Delivery: Delivery.Answered, Status: ReplyStatus.Ok or ReplyStatus.NotLeader or ReplyStatus.NoLeader })
             return default;
         if (reply.Status != ReplyStatus.Ok)
-            return new Answer(reply.LeaderAddress is { } address ? directory.Find(address) : null, Denies: true);
+            return new Answer(reply.LeaderAddress is { } address ? environment.Directory.Find(address) : null, Denies: true);
 
         // A term has one leader. If the suspect was found to be that, this is another address of the same busy node.
         bool isAlias =

@@ -18,7 +18,7 @@ internal sealed class MachineRoute
         Machine = machine;
         (Leader, Reader, Watched) = (AnyNode(), AnyNode(), AnyNode());
         Nearest = [AnyNode(), AnyNode(), AnyNode()];
-        LeaderSearch = new LeaderSearch(machine, Leader, Reader, [.. Nearest, Watched], environment.Directory);
+        LeaderSearch = new LeaderSearch(machine, Leader, Reader, [.. Nearest, Watched], environment);
         LeaderWait = new RetryWait(environment.Options.TimeProvider);
         ReaderWait = new RetryWait(environment.Options.TimeProvider);
         Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);

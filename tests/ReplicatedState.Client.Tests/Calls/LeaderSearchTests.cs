@@ -37,4 +37,20 @@ public sealed class LeaderSearchTests
         Assert.Distinct(cluster.Log.Where(static sent => sent.Kind == ClientCallKind.CloseSession).Select(static sent => sent.Address));
         Assert.Equal(next, await client.CommandAsync("y"));
     }
+
+    [Fact]
+    public async Task A_nodes_own_client_asks_that_node_before_other_members_which_may_have_moved()
+    {
+        string leader = "a:1";
+        var cluster = new ScriptedCluster(sent => sent.Address == leader ? Reply.Ok() : Reply.NotLeader(leader));
+        await using var client = new TestClient(cluster, static options => options.OwnNode = new ScriptedOwnNode(), "own:1");
+        cluster.NameMembers("a:1,b:1,c:1");
+        await client.CommandAsync("x");
+        leader = "moved:1";
+        cluster.Log.Clear();
+
+        cluster.ReportSilence("a:1");
+
+        Assert.Equal(["own:1", "moved:1"], cluster.Log.Select(static sent => sent.Address));
+    }
 }
