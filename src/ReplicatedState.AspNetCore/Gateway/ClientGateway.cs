@@ -9,7 +9,7 @@ namespace ReplicatedState.AspNetCore.Gateway;
 /// <summary>Serves the clients that come through <c>advertise_client</c>, and can't reach the addresses for peers. Any thread.</summary>
 /// <remarks>
 /// If the leader advertises another address than this node, the client is redirected there. Otherwise the client can't choose the leader,
-/// and this node forwards the call. It dials the address for peers, so no call is forwarded twice.
+/// and this node forwards the call. It does that as a member, so no call is forwarded twice.
 /// </remarks>
 internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration configuration, CallForwarder forwarder) : IClientGateway
 {
@@ -22,8 +22,10 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
 
     void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => ((IRequestSink)node).CountRefused(request, status);
 
-    public IRequestSink SinkFor(string? dialled)
+    public IRequestSink SinkFor(string? dialled, bool isMember)
     {
+        if (isMember)
+            return node;
         if (_lastDialled is not { } last || last.Item1 != dialled)
             _lastDialled = last = new(dialled, IsSame(dialled, configuration.Addresses.AdvertisedPeer) ? node : this);
         return last.Item2;

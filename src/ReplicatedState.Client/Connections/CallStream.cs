@@ -73,6 +73,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>The dialled address.</summary>
     public string? Address { get; init; }
 
+    /// <summary>Whether the client is a node's own.</summary>
+    public bool IsOfMember { get; init; }
+
     /// <summary>Whether the node has named the dialled address as that of another node: the name has led to the wrong one.</summary>
     public bool IsMisdirected => _isMisdirected;
 
@@ -122,6 +125,8 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     public async Task OpenAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
     {
         Metadata sent = ClientProtocol.Accept(_resultSizeMax);
+        if (IsOfMember)
+            sent.Add(ClientProtocol.MemberHeader, "1");
         using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Stopped);
         await security.AddCredentialsAsync(sent, opening.Token).ConfigureAwait(false);
         Attach(await dialler.OpenAsync(ClientProtocol.Call, sent, greeting: null, opening.Token).ConfigureAwait(false));

@@ -22,6 +22,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
+    private readonly bool _isOfMember;
     private readonly ClientSecurityOptions _security;
     private readonly OpeningPolicy _opening;
     private Action? _onSilence;
@@ -51,6 +52,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         cluster.Moving += OnMoving;
         _time = options.TimeProvider;
         _resultSizeMax = options.MaxMessageSize;
+        _isOfMember = options.OwnNode is not null;
         _security = options.Security;
         _connectionMaxAge = options.ConnectionMaxAge;
         _logger = new TolerantLogger(logger);
@@ -150,6 +152,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                 _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), OnMembers)
                 {
                     Address = Address,
+                    IsOfMember = _isOfMember,
                     Moves = _cluster.Moves,
                 };
                 _serving = Task.WhenAll(_serving, ServeAsync(_stream, _dialler, pause));

@@ -26,6 +26,9 @@ internal static class ClientProtocol
     /// <summary>The header with which a node says that the dialled address may lead to another node on the next connection.</summary>
     public const string GatewayHeader = "consensus-gateway";
 
+    /// <summary>The header of a member's own client, whose calls no node forwards. An outdated name could lead them in a circle.</summary>
+    public const string MemberHeader = "consensus-member";
+
     /// <summary>The header in which a node names its <c>cluster_id</c>.</summary>
     public const string ClusterHeader = "consensus-cluster-id";
 

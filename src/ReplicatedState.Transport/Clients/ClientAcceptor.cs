@@ -92,7 +92,10 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
     }
 
     /// <summary>The receiver of a client's calls.</summary>
-    public IRequestSink SinkFor(HttpContext request) => (sink as IClientGateway)?.SinkFor(request.Request.Headers.Host) ?? sink;
+    public IRequestSink SinkFor(HttpContext request) =>
+        sink is IClientGateway gateway
+            ? gateway.SinkFor(request.Request.Headers.Host, isMember: request.Request.Headers.ContainsKey(ClientProtocol.MemberHeader))
+            : sink;
 
     /// <summary>The largest result that both the node and the client accept, in bytes.</summary>
     public int ReplySizeMax(HttpContext request) => Math.Min(

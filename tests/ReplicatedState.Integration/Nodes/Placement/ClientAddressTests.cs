@@ -74,6 +74,21 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_follower_that_has_the_leaders_former_address_does_not_forward_calls_to_itself()
+    {
+        (int leader, int follower) = await StartAsync();
+        TcpProxy name = Trio.PeerLinks[leader];
+        name.Targets = [Trio.BindPorts[follower]]; // as an outdated answer of DNS, which the open lanes don't notice
+        int connections = name.Connections.Length;
+
+        Task<int> call = Trio.Service<IVisitsClient>(follower).AddAsync().AsTask();
+        await Eventually.HoldsAsync("further dials", () => Task.FromResult(name.Connections.Length >= connections + 3), () => "");
+        name.Targets = [Trio.BindPorts[leader]];
+
+        Assert.Equal(1, await call);
+    }
+
+    [Fact]
     public async Task A_follower_gives_up_on_a_silent_leader_once_another_node_leads()
     {
         var never = TimeSpan.FromMinutes(10);
