@@ -64,6 +64,12 @@ public sealed record CoreConfig
     /// <summary>Whether the election timer starts campaigns. Where false, the node campaigns only when it is told to.</summary>
     public bool MayCampaign { get; init; } = true;
 
+    /// <summary>
+    /// Whether a higher commit index is synced at once. Otherwise it is written with the next entry, term or vote, and a restarted node
+    /// applies the last entries of an idle group only when it has heard a leader.
+    /// </summary>
+    public bool StoresCommit { get; init; }
+
     /// <summary>The maximum number of entries in one Append.</summary>
     public int AppendEntriesMax { get; init; } = 64;
 

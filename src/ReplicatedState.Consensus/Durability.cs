@@ -9,7 +9,7 @@ namespace ReplicatedState.Consensus;
 // - P5: An operation names the end of the log that it attests. Its acknowledgement covers only entries that no later operation removes.
 // - P6: A truncation and the entries that follow it are one operation. The durable index falls at once, before anything else is
 //   acknowledged.
-// - P7: An operation must be synced if it has a new term or vote, entries, a truncation or a snapshot.
+// - P7: An operation must be synced if it has a new term or vote, entries, a truncation or a snapshot, or exists to store the commit index.
 // - P8: A node applies only entries that are committed and durable on its own disk.
 public sealed partial class RaftCore
 {
@@ -28,13 +28,15 @@ public sealed partial class RaftCore
     /// <summary>Whether <see cref="TakeEffects"/> has any effects to return.</summary>
     public bool HasEffects =>
         !_halted
-        && (!_out.IsEmpty || _log.HasPending || IsHardStateDirty || IsReadRoundDue
+        && (!_out.IsEmpty || IsWriteDue || IsReadRoundDue
             || ApplyLimit > _applyHanded || _reportedSoftState != new SoftState(_role, _term, _leader));
 
     /// <summary>Then messages that are repeated anyway don't wait for the disk: while it hangs, each would queue an operation.</summary>
     private bool IsDiskBehind => _inFlight.Count >= 8;
 
     private bool IsHardStateDirty => _handedHardState.Term != _term || _handedHardState.Vote != _vote;
+
+    private bool IsWriteDue => _log.HasPending || IsHardStateDirty || (_config.StoresCommit && _handedHardState.Commit < _commit);
 
     /// <summary>
     /// The last index that may be applied: committed, and durable on this node, so that a restart never finds the state ahead of the log
@@ -50,7 +52,7 @@ public sealed partial class RaftCore
             return;
         if (IsReadRoundDue)
             BroadcastReadRound();
-        if (_log.HasPending || IsHardStateDirty)
+        if (IsWriteDue)
             CurrentPersist();
         if (_out.Persist is { } operation)
             Seal(operation);
@@ -123,7 +125,7 @@ public sealed partial class RaftCore
     private void Seal(Persist operation)
     {
         operation.Token = ++_lastToken;
-        operation.MustSync = _log.HasPending || IsHardStateDirty;
+        operation.MustSync = IsWriteDue;
         _log.HandOver(operation);
         var hardState = new HardState(_term, _vote, CommitToWrite(operation));
         if (hardState != _handedHardState || IsHardStateDirty)

@@ -26,7 +26,7 @@ public sealed class Persist
 
     /// <summary>
     /// Whether the operation must be synced before <see cref="AfterDurable"/> is sent: the term or vote changed, or there are entries, a
-    /// truncation or a snapshot.
+    /// truncation or a snapshot. With <see cref="CoreConfig.StoresCommit"/>, also if the commit index rose.
     /// </summary>
     public bool MustSync { get; internal set; }
 

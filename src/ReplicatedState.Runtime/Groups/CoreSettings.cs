@@ -24,6 +24,8 @@ internal static class CoreSettings
             PreVote = raft.PreVote,
             CheckQuorum = raft.CheckQuorum,
             MayCampaign = raft.MayCampaign,
+            // The records change seldom. A restart that took the last change back would reopen a retired group, or hide a new one.
+            StoresCommit = group == GroupId.System,
             Priority = raft.Priority,
             TickMs = tickMs,
             LeasePromiseMs = raft.LeasePromiseMs,

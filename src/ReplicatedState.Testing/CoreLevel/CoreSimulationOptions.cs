@@ -137,6 +137,7 @@ public sealed record CoreSimulationOptions
                 ElectionTicksMax = electionMin + random.Between(2, 20),
                 PreVote = random.Chance(700),
                 CheckQuorum = checkQuorum,
+                StoresCommit = electionMin % 3 == 0,
                 TickMs = tickMs,
                 LeasePromiseMs = leases ? electionMin * tickMs / random.OneOf(1, 1, 2) : 0,
                 MaxClockDriftPerMille = 2 * clockGain,

@@ -40,6 +40,27 @@ public sealed class RetirementTests
         AssertTotal(cluster, TestCluster.Machine, 1);
     }
 
+    /// <summary>Its group could elect a leader before the system group does, and acknowledge commands that are then dropped.</summary>
+    [Fact]
+    public void A_retired_machine_does_not_run_again_when_all_nodes_restart_with_its_successor()
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: [First, Second]);
+        Deploy(cluster, First);
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+        cluster.RunFor(100);
+        cluster.Nodes.ForEach(static node => node.Kill());
+
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Machines = [First, Second];
+            node.Start();
+            cluster.RunUntil(() => node.Group() is not null);
+
+            Assert.Null(node.Group(Added));
+            node.Kill();
+        }
+    }
+
     [Fact]
     public void The_successor_of_a_retired_machine_may_order_its_members_anew_and_is_held_to_that_order()
     {

@@ -60,26 +60,27 @@ public sealed class MovedMemberTests
         Assert.Equal(0, moved.Log.Count("SecondNode"));
     }
 
-    /// <summary>The stored commit index lags, so the records go through the dead addresses of the move before.</summary>
+    /// <summary>The followers read the addresses of the first move only when these are dead.</summary>
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void A_cluster_that_moves_as_a_whole_again_keeps_its_first_leader(ulong seed)
+    public void A_cluster_that_moves_again_before_all_nodes_have_its_first_move_keeps_its_first_leader(ulong seed)
     {
         TestCluster cluster = TestCluster.Formed(3, seed);
-        for (int port = 2; port <= 4; port++)
-        {
-            MoveAll(cluster, port);
-            cluster.StepUntil(() => cluster.Nodes.Any(static node => node.Leads("system")));
-            TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
-            ulong term = leader.Group("system")!.Term;
+        MoveAll(cluster, port: 2);
+        cluster.StepUntil(() => cluster.Nodes.Any(static node => RecordedAddresses(node).Contains("n1:2")));
+        cluster.Network.LossPerMille = 1000;
+        MoveAll(cluster, port: 3);
+        cluster.Network.LossPerMille = 0;
+        cluster.StepUntil(() => cluster.Nodes.Any(static node => node.Leads("system")));
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
+        ulong term = leader.Group("system")!.Term;
 
-            cluster.RunFor(10_000);
+        cluster.RunFor(10_000);
 
-            Assert.Equal((true, term), (leader.Leads("system"), leader.Group("system")!.Term));
-            Assert.Equal(cluster.Nodes.Select(static node => node.Address).Order(), RecordedAddresses(leader).Order());
-        }
+        Assert.Equal((true, term), (leader.Leads("system"), leader.Group("system")!.Term));
+        Assert.Equal(cluster.Nodes.Select(static node => node.Address).Order(), RecordedAddresses(leader).Order());
     }
 
     [Fact]

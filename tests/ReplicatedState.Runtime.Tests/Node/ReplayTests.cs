@@ -7,17 +7,30 @@ namespace ReplicatedState.Runtime.Tests.Node;
 public sealed class ReplayTests
 {
     [Fact]
-    public void A_node_that_restarts_alone_before_it_has_stored_the_commit_of_its_machine_names_the_missing_leader()
+    public void A_node_that_starts_alone_with_a_further_machine_names_the_missing_leader()
     {
         TestCluster cluster = TestCluster.Formed(3);
         cluster.Nodes.ForEach(static node => node.Kill());
+        cluster.Nodes[0].Machines = [.. cluster.Machines, cluster.Machines[0] with { Name = "further" }];
         cluster.Nodes[0].Start();
         cluster.RunFor(2000);
 
-        TestCall call = cluster.Nodes[0].Command(Tally.Add("a", 1));
+        TestCall call = cluster.Nodes[0].Command(Tally.Add("a", 1), machine: "further");
 
         Assert.Equal(ReplyStatus.NoLeader, call.Status);
         Assert.Contains("knows no leader of the group 'system'", call.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_node_that_restarts_alone_has_the_records_that_it_had_applied()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(100);
+        cluster.Nodes.ForEach(static node => node.Kill());
+
+        cluster.Nodes[0].Start();
+
+        cluster.RunUntil(() => cluster.Nodes[0].Group() is not null);
     }
 
     [Fact]

@@ -11,11 +11,11 @@ public sealed class VoterBehindFullLinkTests
     [InlineData(8, 1, 0, 40)]
     [InlineData(40, 1, 0, 40)]
     [InlineData(40, 16, 0, 50)]
-    [InlineData(1, 1, 50, 50)]
+    [InlineData(1, 1, 50, 50, 0.6)] // a single group's share varies from 0.65 to 0.76 with the order of events
     [InlineData(40, 1, 50, 50)]
     [InlineData(40, 16, 200, 50)]
     public void A_voter_that_was_down_catches_up_also_if_an_idle_link_allows_a_burst(
-        int instances, int shards, int burstMs, int withinSeconds)
+        int instances, int shards, int burstMs, int withinSeconds, double leastShare = 0.7)
     {
         TestCluster cluster = BehindSlowLinks(instances, shards);
         cluster.Network.BurstUs = burstMs * 1000;
@@ -24,7 +24,7 @@ public sealed class VoterBehindFullLinkTests
         Flood(cluster, 10_000, timeoutMs: 2000, seconds: 6);
         follower.Start();
 
-        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), 0.7, 0.9);
+        AssertLinkWasUsed(Flood(cluster, 10_000, timeoutMs: 2000), leastShare, 0.9);
         Flood(cluster, 10_000, timeoutMs: 2000, seconds: withinSeconds - Seconds);
 
         Assert.InRange(AppliedBy(leader) - AppliedBy(follower), -100, 200);
