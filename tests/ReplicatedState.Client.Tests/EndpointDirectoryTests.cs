@@ -10,7 +10,7 @@ public sealed class EndpointDirectoryTests
         var nodes = new Nodes();
         await using var directory = new EndpointDirectory(["seed:1"], nodes, static _ => { });
         for (int i = 1; i <= 200; i++)
-            nodes.First.OnMembers!($"n1:{i},n2:{i}");
+            nodes.First.Name($"n1:{i},n2:{i}");
 
         Assert.Equal(3, directory.Count);
         Assert.Equal("n2:200", directory.Find("n2:200")?.Address);
@@ -24,10 +24,33 @@ public sealed class EndpointDirectoryTests
     {
         var nodes = new Nodes();
         await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
-        nodes.First.OnMembers!("b:1,c:1");
-        nodes.First.OnMembers!("c:1,d:1,e:1");
+        nodes.First.Name("b:1,c:1");
+        nodes.First.Name("c:1,d:1,e:1");
 
         Assert.Equal(["e:1", "a:1", "c:1"], directory.Besides(directory.Find("d:1")!).Select(static node => node.Address));
+    }
+
+    [Fact]
+    public async Task A_node_without_a_result_adds_members_but_takes_none_away()
+    {
+        var nodes = new Nodes();
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        nodes.First.Name("b:1,c:1");
+
+        nodes.First.Name("a:1,old:1", isConfirmed: false);
+
+        Assert.Equal(["b:1", "c:1", "old:1"], directory.Besides(directory.First).Select(static node => node.Address));
+    }
+
+    [Fact]
+    public async Task A_former_member_is_tried_at_once_if_there_is_no_other_node()
+    {
+        var nodes = new Nodes();
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        nodes.First.Name("a:1,b:1");
+        nodes.First.Name("a:1");
+
+        Assert.Equal("b:1", directory.After(directory.First, triesFormerMember: false).Address);
     }
 
     [Fact]
@@ -37,9 +60,9 @@ public sealed class EndpointDirectoryTests
         var time = new FakeTimeProvider();
         await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
         var preferred = new PreferredEndpoint(directory, time);
-        nodes.First.OnMembers!("x:1,y:1");
-        nodes.First.OnMembers!("b:1,c:1");
-        nodes.First.OnMembers!("c:1,d:1");
+        nodes.First.Name("x:1,y:1");
+        nodes.First.Name("b:1,c:1");
+        nodes.First.Name("c:1,d:1");
 
         Assert.Equal("c:1 d:1 a:1 c:1 d:1 a:1", Leave(6));
         time.Advance(TimeSpan.FromSeconds(10));
@@ -75,13 +98,15 @@ public sealed class EndpointDirectoryTests
 
         public Action? OnSilence { get; set; }
 
-        public Action<string>? OnMembers { get; set; }
+        public Action<NamedMembers>? OnMembers { get; set; }
 
         public Action? OnMove { get; set; }
 
         public bool IsConnecting => false;
 
         public bool IsDirect => true;
+
+        public void Name(string members, bool isConfirmed = true) => OnMembers!(new NamedMembers(members, isConfirmed));
 
         public void EndCalls(string reason)
         {

@@ -19,7 +19,7 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     }
 
     /// <inheritdoc/>
-    public Action<string>? OnMembers
+    public Action<NamedMembers>? OnMembers
     {
         set => _remote?.OnMembers = value;
     }

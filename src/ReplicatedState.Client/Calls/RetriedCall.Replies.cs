@@ -6,6 +6,13 @@ namespace ReplicatedState.Client.Calls;
 // What follows from a reply: the call's end, or the time and the node of its next attempt.
 internal abstract partial class RetriedCall
 {
+    /// <summary>
+    /// After an election's time the delays are long, and another node may have a leader. But more attempts would use up limited retries
+    /// sooner, and so would the refusals of a halted node.
+    /// </summary>
+    private bool AsksAllBetweenDelays =>
+        _hasLostPatience && IsSmall && _refusers == 0 && Environment.Options.Resilience.MaxRetries is null;
+
     /// <summary>Takes a reply that ends the call with success. Any other reply is left to <see cref="Evaluate"/>.</summary>
     public bool TryAccept(in EndpointReply reply, IClientEndpoint endpoint)
     {
@@ -83,11 +90,7 @@ internal abstract partial class RetriedCall
             case ReplyStatus.StaleRead:
                 ForgetRefusers();
                 Preferred.Leave(endpoint);
-
-                // After an election's time the delays are long, and another node may have a leader. Limited retries are saved for them.
-                return _hasLostPatience && IsSmall && Environment.Options.Resilience.MaxRetries is null
-                    ? Retry(_schedule.OnAnotherNode(Environment.Directory.Count))
-                    : RetryLater();
+                return AsksAllBetweenDelays ? Retry(_schedule.OnAnotherNode(Environment.Directory.Count)) : RetryLater();
 
             case ReplyStatus.Overloaded:
                 // A full queue usually drains quickly. A node that stays overloaded may have lost its leadership because of it.
@@ -143,7 +146,7 @@ internal abstract partial class RetriedCall
     private void LearnOwnMembers()
     {
         if (Environment.Options.OwnNode is { } own)
-            Environment.Directory.Learn(own.Members);
+            Environment.Directory.Learn(new NamedMembers(own.Members, IsConfirmed: false));
     }
 
     private AttemptOutcome RetryUnreached(int nodes)

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.Text;
 using Grpc.Core;
 using ReplicatedState.Client.Wire;
 
@@ -17,7 +15,6 @@ namespace ReplicatedState.Client.Connections;
 internal sealed partial class CallStream : IMessageReceiver, IDisposable
 {
     private const long QueuedBytesMax = 64 * 1024 * 1024;
-    private const int KeptResultBytesMin = ClientProtocol.BatchSizeTarget / 2;
     private readonly Lock _gate = new();
     private readonly Dictionary<ulong, PendingReply> _pending = [];
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
@@ -26,7 +23,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
     private readonly Action _onSilence;
-    private readonly Action<string>? _onMembers;
+    private readonly Action<NamedMembers>? _onMembers;
     private IDialledStream? _call;
     private ulong _lastId;
     private int _messageSizeMax = int.MaxValue;
@@ -40,9 +37,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <param name="time">The clock for deadlines.</param>
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
-    /// <param name="onMembers">Called with the addresses of the cluster's members whenever the node reports a change.</param>
+    /// <param name="onMembers">See <see cref="IRemoteEndpoint.OnMembers"/>.</param>
     /// <param name="onSilence">Called repeatedly while calls wait and the node has sent no data for 1 s.</param>
-    public CallStream(TimeProvider time, int resultSizeMax, Action onSilence, Action<string>? onMembers = null)
+    public CallStream(TimeProvider time, int resultSizeMax, Action onSilence, Action<NamedMembers>? onMembers = null)
     {
         _time = time;
         _onSilence = onSilence;
@@ -244,45 +241,5 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             pending.Watch(OnCancelled, cancellationToken);
         else
             pending.Watch(OnWithdrawn, request.Withdrawal);
-    }
-
-    void IMessageReceiver.OnMessage(in ReadOnlySequence<byte> message)
-    {
-        using WireMessage? joined = message.IsSingleSegment ? null : WireMessage.Copy(message);
-        var batch = new ProtoReader(joined is null ? message.FirstSpan : joined.Bytes);
-        while (batch.TryReadField(out int number))
-        {
-            if (number != ClientProtocol.BatchItem)
-            {
-                batch.Skip();
-                continue;
-            }
-
-            ClientReplyFields fields = ClientReplyFields.Parse(batch.Bytes());
-            if (!fields.Members.IsEmpty)
-                _onMembers?.Invoke(Encoding.UTF8.GetString(fields.Members));
-
-            // A large result at the end of a joined message keeps that memory, instead of a second copy.
-            bool keepsMemory = fields.Body.Length >= KeptResultBytesMin && batch.Position == joined?.Length;
-
-            // The copy can fail for lack of memory. That ends the stream, and with it only the calls that are still pending.
-            EndpointReply reply = fields.ToReply(keepsMemory ? joined : null);
-            PendingReply? pending;
-            lock (_gate)
-            {
-                pending = Remove(fields.Id);
-                NoteReply(fields.Id, reply, pending);
-            }
-
-            if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
-                _isNodeUnavailable = true;
-            else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })
-                _isMisdirected |= leader.Equals(Address, StringComparison.OrdinalIgnoreCase);
-
-            if (pending is null)
-                reply.Body.Dispose(); // the caller cancelled the call, or the attempt timed out
-            else
-                pending.Settle(reply);
-        }
     }
 }

@@ -56,11 +56,11 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
             _missed[address] = (options.TimeProvider.GetTimestamp(), _missed.GetValueOrDefault(address).Found);
     }
 
-    /// <summary>Notes the addresses of the cluster's members, separated by commas.</summary>
-    public void OnMembers(string members)
+    /// <summary>Notes the members that a node of the cluster has named.</summary>
+    public void OnMembers(NamedMembers named)
     {
         lock (_gate)
-            _members = members.Split(',', StringSplitOptions.RemoveEmptyEntries);
+            _members = named.Update(_members);
     }
 
     /// <summary>Notes that a stream to the cluster has ended. The other nodes may have come back while it was open.</summary>
@@ -91,7 +91,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                 if (named.Guid == _identity.Guid && named.Epoch < _identity.Epoch)
                     return $"the node belongs to the cluster {named} (GUID/epoch), which a forced recovery has replaced by {_identity}; "
                         + "if that was undone, restart this client";
-                if (!MayMoveTo(named))
+                if (!MayMoveTo(named, stream.Address!))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
 
                 // No stream takes calls between the two changes, or a new session could come from the former cluster.
@@ -114,7 +114,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
         return _identity.IsNone || _identity == named;
     }
 
-    private bool MayMoveTo(ClusterIdentity named)
+    private bool MayMoveTo(ClusterIdentity named, string foundAt)
     {
         if (options.OwnNode is not null)
             return false;
@@ -124,7 +124,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
 
         // Only attempts after the wait count, because the client may have been idle while the members came back.
         long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
-        return _known.Where(address => !IsFormerMember(address)).All(address => _missed.TryGetValue(address, out var miss)
+        return _known.Where(address => !IsFormerMember(address)).Append(foundAt).All(address => _missed.TryGetValue(address, out var miss)
             && (_members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
     }
 

@@ -42,12 +42,15 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// <summary>The first configured node.</summary>
     public IClientEndpoint First => _endpoints[0];
 
-    /// <summary>Returns the node after another one. The first follows after the last, or after one former member.</summary>
+    /// <summary>Returns the node after another one. The first follows after the last.</summary>
+    /// <remarks>One former member comes between them if that is wanted, or if the first is the only node.</remarks>
     public IClientEndpoint After(IClientEndpoint endpoint, bool triesFormerMember)
     {
         IClientEndpoint[] present = _present;
         int next = Array.IndexOf(present, endpoint) + 1;
-        return next < present.Length ? present[next] : (triesFormerMember ? NextFormerMember() : null) ?? present[0];
+        if (next < present.Length)
+            return present[next];
+        return (triesFormerMember || present.Length == 1 ? NextFormerMember() : null) ?? present[0];
     }
 
     /// <summary>Returns the other nodes, from the one after this on, without former members.</summary>
@@ -81,19 +84,20 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// Adds the members of the cluster that a node reported, so that later calls can reach nodes that were added or moved after the client
     /// was created.
     /// </summary>
-    public void Learn(string members)
+    public void Learn(NamedMembers named)
     {
-        string[] addresses = members.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        string[] members;
         lock (_gate)
         {
-            if (!addresses.AsSpan().SequenceEqual(_members))
+            members = named.Update(_members);
+            if (!members.AsSpan().SequenceEqual(_members))
             {
-                (_members, _formerMembersTried) = (addresses, 0);
+                (_members, _formerMembersTried) = (members, 0);
                 Replace(_endpoints);
             }
         }
 
-        foreach (string address in addresses)
+        foreach (string address in members)
             Find(address);
     }
 

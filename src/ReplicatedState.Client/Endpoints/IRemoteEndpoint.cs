@@ -9,8 +9,8 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// </summary>
     Action? OnSilence { set; }
 
-    /// <summary>Called with the comma-separated addresses of the cluster's members whenever the node reports a change.</summary>
-    Action<string>? OnMembers { set; }
+    /// <summary>Called whenever the node reports a change of the cluster's members, and again at its next result.</summary>
+    Action<NamedMembers>? OnMembers { set; }
 
     /// <summary>Called when the client moves to another cluster, before a call can reach it.</summary>
     Action? OnMove { set; }

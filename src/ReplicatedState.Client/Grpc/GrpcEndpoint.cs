@@ -26,7 +26,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private readonly ClientSecurityOptions _security;
     private readonly OpeningPolicy _opening;
     private Action? _onSilence;
-    private Action<string>? _onMembers;
+    private Action<NamedMembers>? _onMembers;
     private Action? _onMove;
     private readonly TimeSpan _connectionMaxAge;
     private readonly List<CallStream> _retired = [];
@@ -71,7 +71,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <inheritdoc/>
-    Action<string>? IRemoteEndpoint.OnMembers
+    Action<NamedMembers>? IRemoteEndpoint.OnMembers
     {
         set => _onMembers = value;
     }
@@ -259,7 +259,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         throw new RpcException(new Status(StatusCode.Unavailable, mismatch));
     }
 
-    private void OnMembers(string members)
+    private void OnMembers(NamedMembers members)
     {
         _cluster.OnMembers(members);
         _onMembers?.Invoke(members);

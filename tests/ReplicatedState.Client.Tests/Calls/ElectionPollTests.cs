@@ -53,6 +53,14 @@ public sealed class ElectionPollTests
         Assert.InRange(_attemptsMs[^1], 10_000, 15_000);
     }
 
+    [Fact]
+    public async Task Beside_a_halted_node_a_call_asks_one_leaderless_node_for_each_delay_and_outlasts_the_outage()
+    {
+        await RunAsync(client => client.CommandAsync("x"), electedAtMs: 20_000, halted: "c:1", isSecondDown: false);
+
+        Assert.InRange(_attemptsMs[^1], 20_000, 25_000);
+    }
+
     [Theory]
     [InlineData("a:1")]
     [InlineData("b:1")]
@@ -66,21 +74,26 @@ public sealed class ElectionPollTests
 
     /// <summary>Without the test's context, a timer continues its call at once.</summary>
     private Task RunAsync(
-        Func<TestClient, Task> begin, int electedAtMs, int? retries = null, string? halted = null, string? only = null) => Task.Run(async () =>
+        Func<TestClient, Task> begin,
+        int electedAtMs,
+        int? retries = null,
+        string? halted = null,
+        bool isSecondDown = true,
+        string? only = null) => Task.Run(async () =>
     {
         int nowMs = 0;
         var cluster = new ScriptedCluster(sent =>
         {
             if (sent.Kind != ClientCallKind.CloseSession)
                 _attemptsMs.Add(nowMs);
-            if (halted is not null && sent.Address != "a:1")
+            if (halted is not null && (sent.Address == halted || (sent.Address == "b:1" && isSecondDown)))
                 return sent.Address == halted ? Reply.Of(ReplyStatus.MachineHalted) : Reply.NotSent();
             return nowMs < electedAtMs || (only ?? sent.Address) != sent.Address ? Reply.Of(ReplyStatus.NoLeader) : Reply.Ok();
         });
         await using var client =
             new TestClient(cluster, options => (options.Resilience.Jitter, options.Resilience.MaxRetries) = (static () => 1, retries));
         Task calls = begin(client);
-        while (nowMs++ < 15_000)
+        while (nowMs++ < electedAtMs + 10_000)
             client.Time.Advance(TimeSpan.FromMilliseconds(1));
         await TestClient.UntilAsync(() => calls.IsCompletedSuccessfully);
     });

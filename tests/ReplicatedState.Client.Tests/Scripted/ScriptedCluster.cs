@@ -7,6 +7,7 @@ namespace ReplicatedState.Client.Tests.Scripted;
 internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : IClientEndpointFactory
 {
     private readonly ConcurrentDictionary<string, Action> _onSilence = [];
+    private Action<NamedMembers>? _onMembers;
     private int _sessions;
 
     public ScriptedCluster(Func<Sent, EndpointReply> script)
@@ -35,7 +36,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     public Action Move { get; private set; } = static () => { };
 
     /// <summary>Tells the client the addresses of the members, separated by commas.</summary>
-    public Action<string> NameMembers { get; private set; } = static _ => { };
+    public void NameMembers(string addresses) => _onMembers!(new NamedMembers(addresses, IsConfirmed: true));
 
     /// <summary>Tells the client that calls wait at a node that sends nothing.</summary>
     public void ReportSilence(string address) => _onSilence[address]();
@@ -56,7 +57,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
 
         public Action? OnSilence { set => cluster._onSilence[Address] = value!; }
 
-        public Action<string>? OnMembers { set => cluster.NameMembers = value!; }
+        public Action<NamedMembers>? OnMembers { set => cluster._onMembers = value; }
 
         public Action? OnMove { set => cluster.Move = value!; }
 

@@ -142,6 +142,25 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_members_that_a_removed_node_names_do_not_make_a_client_forget_its_own()
+    {
+        ScriptedNode member = Node(Own), removed = new(static (_, request) => ScriptedNode.Answer(request, ReplyStatus.NoLeader));
+        NodeHost first = await StartAsync(member), second = await StartAsync(Node(Own)), outdated = await StartAsync(removed);
+        (member.MemberAddresses, removed.MemberAddresses) = ($"{first.Address},{second.Address}", outdated.Address);
+        await using var client = new ReplicatedStateClient(new()
+        {
+            Endpoints = { first.Address, outdated.Address },
+            Resilience = { MaxRetries = 8, RetryDelay = TimeSpan.FromMilliseconds(1) },
+        });
+        await QueryAsync(client);
+        await StopAsync(first);
+
+        await QueryAsync(client);
+
+        Assert.NotEmpty(CallsOf(removed));
+    }
+
+    [Fact]
     public async Task A_client_that_was_idle_tries_its_members_again_before_it_moves()
     {
         var time = new SkippingTime();

@@ -1,0 +1,62 @@
+using System.Buffers;
+using System.Text;
+using ReplicatedState.Client.Wire;
+
+namespace ReplicatedState.Client.Connections;
+
+// Replies: each ends its call, and some tell of the node and its cluster.
+internal sealed partial class CallStream
+{
+    private const int KeptResultBytesMin = ClientProtocol.BatchSizeTarget / 2;
+    private string? _unconfirmedMembers;
+
+    void IMessageReceiver.OnMessage(in ReadOnlySequence<byte> message)
+    {
+        using WireMessage? joined = message.IsSingleSegment ? null : WireMessage.Copy(message);
+        var batch = new ProtoReader(joined is null ? message.FirstSpan : joined.Bytes);
+        while (batch.TryReadField(out int number))
+        {
+            if (number != ClientProtocol.BatchItem)
+            {
+                batch.Skip();
+                continue;
+            }
+
+            ClientReplyFields fields = ClientReplyFields.Parse(batch.Bytes());
+            if (!fields.Members.IsEmpty)
+                NoteMembers(Encoding.UTF8.GetString(fields.Members), isConfirmed: false);
+
+            // A large result at the end of a joined message keeps that memory, instead of a second copy.
+            bool keepsMemory = fields.Body.Length >= KeptResultBytesMin && batch.Position == joined?.Length;
+
+            // The copy can fail for lack of memory. That ends the stream, and with it only the calls that are still pending.
+            EndpointReply reply = fields.ToReply(keepsMemory ? joined : null);
+
+            // The transport's own answer to a cancellation has no index.
+            if (_unconfirmedMembers is { } members && Refusal.IsResult(reply.Status) && reply.Index != 0)
+                NoteMembers(members, isConfirmed: true);
+            PendingReply? pending;
+            lock (_gate)
+            {
+                pending = Remove(fields.Id);
+                NoteReply(fields.Id, reply, pending);
+            }
+
+            if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
+                _isNodeUnavailable = true;
+            else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })
+                _isMisdirected |= leader.Equals(Address, StringComparison.OrdinalIgnoreCase);
+
+            if (pending is null)
+                reply.Body.Dispose(); // the caller cancelled the call, or the attempt timed out
+            else
+                pending.Settle(reply);
+        }
+    }
+
+    private void NoteMembers(string addresses, bool isConfirmed)
+    {
+        _unconfirmedMembers = isConfirmed ? null : addresses;
+        _onMembers?.Invoke(new NamedMembers(addresses, isConfirmed));
+    }
+}
