@@ -43,6 +43,7 @@ internal static class StatusCommand
 
                 status["time"] = $"{TimeProvider.System.GetUtcNow():s}Z";
                 call.Printer.Print(status, to => WriteFrame(status, to), inSeries: true);
+                call.Cluster.Disconnect(); // a name may have left its address by the next frame
                 await Task.Delay(interval, TimeProvider.System, call.Cancellation);
             }
         }

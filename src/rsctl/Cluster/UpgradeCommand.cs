@@ -35,7 +35,7 @@ internal static class UpgradeCommand
         NodeView chosen = await call.Cluster.ChooseAsync();
         NodeClient node = chosen.Client;
         Step[] steps = [.. Plan(await node.GetAsync("upgrade", call.Cluster.Timeout), call.Get(Group), call.Get(Version), call.Get(Level))];
-        if (steps.Length == 0 && !chosen.HasQuorum)
+        if (steps.Length == 0 && !chosen.FollowsRecords)
             throw new ToolException(ExitCode.Unavailable, "Nothing was changed. Without a quorum, it is unknown what the members have.");
         if (steps.Length > 0 && !call.Get(Yes))
             throw new ToolException(

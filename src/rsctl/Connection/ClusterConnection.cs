@@ -32,8 +32,8 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
         }
 
         NodeView best = NodeView.Best(views);
-        if (!best.HasQuorum)
-            Printer.Tell($"No endpoint has a quorum in all groups, so what '{best.NodeId}' knows may be out of date.");
+        if (!best.FollowsRecords)
+            Printer.Tell($"No endpoint has a quorum, so what '{best.NodeId}' knows may be out of date.");
         return best;
     }
 
@@ -83,11 +83,15 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
         views.Any(view => view.StandsFor(member))
         || (UrlOf(member, NodeView.Best(views).Client.Url) is { } url && views.Any(view => view.Client.Url == url && view.Status is null));
 
-    public void Dispose()
+    /// <summary>Closes all connections. Until then, a name keeps leading to the node whose status was read.</summary>
+    public void Disconnect()
     {
         foreach (NodeClient client in _clients.Values)
             client.Dispose();
+        _clients.Clear();
     }
+
+    public void Dispose() => Disconnect();
 
     /// <summary>Null if the address is of no use from here, or if the key would lose its encryption there.</summary>
     private static Uri? UrlOf(JsonNode member, Uri asked) =>

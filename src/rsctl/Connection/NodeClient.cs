@@ -26,7 +26,6 @@ internal sealed class NodeClient : IDisposable
         {
             AllowAutoRedirect = false, // a redirect would drop the key, and may turn a change into a GET
             UseProxy = !url.IsLoopback,
-            PooledConnectionLifetime = TimeSpan.FromSeconds(10), // --watch would stay with an address that the name has left
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
         };
         handler.SslOptions.ClientCertificateContext = credentials.Certificates.Own;

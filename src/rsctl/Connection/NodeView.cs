@@ -14,8 +14,10 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
     public JsonNode[] Groups => Status.Items("groups");
 
     /// <summary>Whether the node takes part in a cluster in which every group has a leader that a majority answers.</summary>
-    public bool HasQuorum =>
-        Groups.Length > 0 && Groups.All(static group => group.Flag("has_quorum")) && Members.Any(member => member.Text("id") == NodeId);
+    public bool HasQuorum => FollowsRecords && Groups.All(static group => group.Flag("has_quorum"));
+
+    /// <summary>The same for the system group alone, which holds the members and versions.</summary>
+    public bool FollowsRecords => Groups.FirstOrDefault().Flag("has_quorum") && Members.Any(member => member.Text("id") == NodeId);
 
     private string RaftId => (Status?["stats"]).Text("raft_id");
 
@@ -49,6 +51,7 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
         views.Where(view => view.Status is not null && !view.IsSupersededAmong(views))
             .MaxBy(static view => (
                 view.HasQuorum,
+                view.FollowsRecords,
                 view.Status!["stats"].Text("role") == "leader",
                 view.Groups.FirstOrDefault().Number("last_applied"), // of the cluster's records, which end at a node's removal
                 view.Groups.Length))

@@ -28,9 +28,9 @@ public sealed class RsctlOutdatedNodeTests
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 5)]
-    public async Task That_there_is_nothing_to_activate_is_a_success_only_with_a_quorum(bool hasQuorum, int exitCode)
+    public async Task That_there_is_nothing_to_activate_is_a_success_only_with_a_quorum_in_the_system_group(bool hasQuorum, int exitCode)
     {
-        await using StandInNode node = await StartAsync("n1", hasQuorum);
+        await using StandInNode node = await StartAsync("n1", hasQuorum, machine: """, { "name": "kv", "has_quorum": false }""");
 
         Assert.Equal(exitCode, (await RunAsync([node], "upgrade", "activate", "--yes")).ExitCode);
     }
@@ -66,14 +66,21 @@ public sealed class RsctlOutdatedNodeTests
         Rsctl.RunWithAsync([("RSCTL_ENDPOINT", string.Join(',', endpoints.Select(static node => node.Url)))], arguments);
 
     private static Task<StandInNode> StartAsync(
-        string name, bool hasQuorum = true, string guid = "own", int epoch = 0, int applied = 1, string n2At = "", string idOfN2 = "n2") =>
+        string name,
+        bool hasQuorum = true,
+        string guid = "own",
+        int epoch = 0,
+        int applied = 1,
+        string n2At = "",
+        string idOfN2 = "n2",
+        string machine = "") =>
         StandInNode.StartAsync($$"""
             {
               "stats": { "node_id": "{{name}}", "raft_id": "{{(name == "n2" ? idOfN2 : name)}}", "role": "follower" },
               "cluster": { "id": "default", "guid": "{{guid}}", "epoch": {{epoch}}, "nodes": [
                 { "id": "n1", "raft_id": "n1", "status": "active" },
                 { "id": "n2", "raft_id": "{{idOfN2}}", "status": "active", "http_address": "{{n2At}}" } ] },
-              "groups": [ { "name": "system", "has_quorum": {{(hasQuorum ? "true" : "false")}}, "last_applied": {{applied}} } ]
+              "groups": [ { "name": "system", "has_quorum": {{(hasQuorum ? "true" : "false")}}, "last_applied": {{applied}} }{{machine}} ]
             }
             """);
 }
