@@ -142,7 +142,7 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         }
         catch (InvalidCommandException invalid)
         {
-            Reject(request, ReplyStatus.InvalidCommand, invalid.Message);
+            RejectUnknown(request, ReplyStatus.InvalidCommand, invalid.Message); // an argument may be of a later version
         }
 
         return false;
@@ -185,7 +185,6 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         if (parts.View.State.ClusterId is null)
             return parts.Supervisor.WaitReason ?? "The node hasn't read the cluster's records yet.";
 
-        // The stored commit index lags, so a restarted node may need a leader to learn of a machine that it has run before.
         if (parts.Groups.Find(GroupId.System)?.Status.LeaderName is not { } leader)
             return $"Node '{_node.Options.Name}' knows no leader of the group '{SystemMachine.MachineName}', and needs one to start the "
                 + "machine. Check that a majority of the voters runs, and that this node reaches them.";

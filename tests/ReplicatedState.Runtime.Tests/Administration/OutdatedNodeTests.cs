@@ -17,11 +17,15 @@ public sealed class OutdatedNodeTests
         _cluster = TestCluster.Formed(3, machines: [new(TestCluster.Machine, StateMachineDefinition.Of<VersionedCalls>())]);
         TestNode outdated = isRemoved ? Remove() : CutOffLearner();
 
-        Assert.Equal([ReplyStatus.NoLeader, ReplyStatus.NoLeader], Refusals(outdated));
-        Assert.Equal([ReplyStatus.UnknownMachine, ReplyStatus.UnknownCommand], Refusals(_cluster.Leader));
+        Assert.Equal([ReplyStatus.NoLeader, ReplyStatus.NoLeader, ReplyStatus.NoLeader], Refusals(outdated));
+        Assert.Equal([ReplyStatus.UnknownMachine, ReplyStatus.UnknownCommand, ReplyStatus.InvalidCommand], Refusals(_cluster.Leader));
 
         ReplyStatus?[] Refusals(TestNode node) =>
-            [node.Command(VersionedCalls.Call(1), machine: "later").Status, node.Command(VersionedCalls.Call(9)).Status];
+        [
+            node.Command(VersionedCalls.Call(1), machine: "later").Status,
+            node.Command(VersionedCalls.Call(9)).Status,
+            node.Command(VersionedCalls.Call(8)).Status,
+        ];
     }
 
     [Fact]
