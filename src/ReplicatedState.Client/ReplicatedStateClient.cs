@@ -113,7 +113,11 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     private void OnSilence(IRemoteEndpoint endpoint)
     {
         MachineRoute[] routes = [.. _machines.Values.Select(static entry => entry.Route)];
-        MachineRoute[] waiting = Array.FindAll(routes, route => route.Leader.Current == endpoint || route.Reader.Current == endpoint);
+
+        // A call may still wait at a node that other calls of its machine have left.
+        HashSet<string?> heldUp = endpoint.HeldUpMachines();
+        MachineRoute[] waiting = Array.FindAll(
+            routes, route => route.Leader.Current == endpoint || route.Reader.Current == endpoint || heldUp.Contains(route.Machine));
 
         // A follower may be silent because a query is slow. If it doesn't even accept the connection, its readers needn't wait.
         if (waiting.Length == 0 && endpoint.IsConnecting)

@@ -108,6 +108,8 @@ public sealed class EndpointDirectoryTests
 
         public void Name(string members, bool isConfirmed = true) => OnMembers!(new NamedMembers(members, isConfirmed));
 
+        public HashSet<string?> HeldUpMachines() => [];
+
         public void EndCalls(string reason)
         {
         }

@@ -46,6 +46,9 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
             : endpoint.SendAsync(request, cancellationToken);
 
     /// <inheritdoc/>
+    public HashSet<string?> HeldUpMachines() => _remote?.HeldUpMachines() ?? [];
+
+    /// <inheritdoc/>
     public void EndCalls(string reason) => _remote?.EndCalls(reason);
 
     /// <inheritdoc/>

@@ -40,6 +40,16 @@ internal sealed partial class CallStream
     /// <summary>Whether a call waits for what the node should do at once. On an open stream, a watch only waits for an event.</summary>
     private bool AwaitsReply => _pending.Count > (IsOpening ? 0 : _watches);
 
+    /// <inheritdoc cref="IRemoteEndpoint.HeldUpMachines"/>
+    public HashSet<string?> HeldUpMachines()
+    {
+        lock (_gate)
+            return [.. _pending.Values.Where(IsHeldUp).Select(static pending => pending.Machine)];
+
+        bool IsHeldUp(PendingReply pending) => pending.Kind is ClientCallKind.Command or ClientCallKind.OpenSession
+            || (IsOpening && pending.Kind is ClientCallKind.Query or ClientCallKind.Watch);
+    }
+
     private void SetDeadline(PendingReply pending, in ClientRequest request)
     {
         (long now, long timeout) = (_time.GetTimestamp(), TicksOf(request.Timeout));

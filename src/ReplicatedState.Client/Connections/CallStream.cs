@@ -169,7 +169,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
         End(reason, refusal);
         await writing.ConfigureAwait(false);
-        return reason;
+        return _unsentReply.Message!; // this side may have ended the stream first
     }
 
     /// <summary>Sends no more calls after the present ones. The stream ends when all of them are answered or given up.</summary>
@@ -234,6 +234,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         pending.Id = id;
         pending.Owner = this;
         pending.Kind = request.Kind;
+        pending.Machine = request.Machine;
         SetDeadline(pending, request);
         reply = pending.Task;
         Add(pending);

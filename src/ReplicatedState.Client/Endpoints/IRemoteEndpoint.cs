@@ -21,6 +21,9 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Whether a connection is open, to a node that answers for itself and forwards nothing.</summary>
     bool IsDirect { get; }
 
+    /// <summary>The machines whose commands wait here, and while the node hasn't accepted the connection, whose reads do.</summary>
+    HashSet<string?> HeldUpMachines();
+
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>
     void EndCalls(string reason);
 }

@@ -104,6 +104,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     public void Encourage() => _opening.Encourage();
 
     /// <inheritdoc/>
+    HashSet<string?> IRemoteEndpoint.HeldUpMachines() => Volatile.Read(ref _stream)?.HeldUpMachines() ?? [];
+
+    /// <inheritdoc/>
     void IRemoteEndpoint.EndCalls(string reason)
     {
         lock (_gate)

@@ -81,6 +81,8 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
 
         public void Encourage() => cluster.Encouraged.Enqueue(Address);
 
+        public HashSet<string?> HeldUpMachines() => [];
+
         public void EndCalls(string reason) => cluster.Ended.Enqueue(Address);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;

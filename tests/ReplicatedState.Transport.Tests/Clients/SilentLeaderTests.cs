@@ -89,6 +89,24 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_command_does_not_stay_at_a_frozen_node_that_later_commands_have_left()
+    {
+        using var frozen = new TcpListener(IPAddress.Loopback, 0);
+        frozen.Start();
+        await using NodeHost leader = await StartAsync(ScriptedNode.Echo());
+        await using ReplicatedStateClient client = ClientOf(leader.Address);
+        IStateMachineChannel bank = client.Machine();
+        (await bank.CommandAsync(Call.Of("opens the session"), default)).Dispose();
+        client.LeaderAt(frozen.LocalEndpoint.ToString()!, "bank"); // as an outdated redirect does
+        Task<ReplyBuffer> first = bank.CommandAsync(Call.Of("first"), default).AsTask();
+        client.LeaderAt(leader.Address, "bank");
+
+        using ReplyBuffer reply = await first.WaitAsync(Wait.Limit);
+
+        Assert.Equal("first", Encoding.UTF8.GetString(reply.Bytes.Span));
+    }
+
+    [Fact]
     public async Task A_watch_does_not_wait_for_a_frozen_nodes_connection()
     {
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
