@@ -61,11 +61,26 @@ internal static class StatusTables
         return table;
     }
 
+    /// <summary>Advice for a replaced node must not seem to be for the member that has its name.</summary>
+    private static string NameOf(JsonNode endpoint, JsonObject status)
+    {
+        if (endpoint["stats"] is not { } stats)
+            return "endpoint";
+        JsonNode[] named = [.. status["cluster"].Items("nodes").Where(member => member.Text("id") == stats.Text("node_id"))];
+        return named.Length == 0 || named.Any(member => member.Text("raft_id") == stats.Text("raft_id"))
+            ? stats.Text("node_id")
+            : $"{endpoint["endpoint"]} (not the member {stats.Text("node_id")})";
+    }
+
+    /// <summary>A removed node's own records show it as leaving for ever.</summary>
+    private static bool KnowsOfRemoval(JsonNode member, JsonObject status) =>
+        status["stats"].Text("raft_id") == member.Text("raft_id") && status["stats"].Text("wait_reason").Length > 0;
+
     private static IEnumerable<(string About, string Text)> Notes(JsonObject status)
     {
         foreach (JsonNode endpoint in status.Items("endpoints"))
         {
-            string name = endpoint["stats"]?.Text("node_id") ?? "endpoint";
+            string name = NameOf(endpoint, status);
             yield return (name, endpoint.Text("error"));
             yield return (name, endpoint.Text("warning"));
             if (endpoint.Text("cluster_guid") is { Length: > 0 } guid && guid != status["cluster"].Text("guid"))
@@ -79,7 +94,7 @@ internal static class StatusTables
         foreach (JsonNode member in status["cluster"].Items("nodes"))
         {
             yield return (member.Text("id"), member.Text("trouble"));
-            if (member.Text("standing") == "leaving")
+            if (member.Text("standing") == "leaving" && !KnowsOfRemoval(member, status))
                 yield return (member.Text("id"), "Its removal hasn't ended. The quorum may need it until then.");
         }
 

@@ -26,7 +26,7 @@ internal sealed class ClusterConnection(Uri[] endpoints, Credentials credentials
         foreach (Uri endpoint in endpoints)
         {
             NodeView view = await AskAsync(endpoint);
-            if (view.HasQuorum && view.NodeId != avoided)
+            if (view is { HasQuorum: true, IsLeaving: false } && view.NodeId != avoided)
                 return view;
             views.Add(view);
         }

@@ -19,6 +19,9 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
     /// <summary>The same for the system group alone, which holds the members and versions.</summary>
     public bool FollowsRecords => Groups.FirstOrDefault().Flag("has_quorum") && Members.Any(member => member.Text("id") == NodeId);
 
+    /// <summary>A removed node's records end before its removal does, and for a moment it still hears its leaders.</summary>
+    public bool IsLeaving => Members.Any(member => member.Text("raft_id") == RaftId && member.Text("standing") == "leaving");
+
     private string RaftId => (Status?["stats"]).Text("raft_id");
 
     /// <summary>Null for a node of a release that doesn't name it.</summary>
@@ -52,6 +55,7 @@ internal sealed record NodeView(NodeClient Client, JsonObject? Status, ToolExcep
             .MaxBy(static view => (
                 view.HasQuorum,
                 view.FollowsRecords,
+                !view.IsLeaving,
                 view.Status!["stats"].Text("role") == "leader",
                 view.Groups.FirstOrDefault().Number("last_applied"), // of the cluster's records, which end at a node's removal
                 view.Groups.Length))

@@ -49,6 +49,36 @@ public sealed class RsctlOutdatedNodeTests
     }
 
     [Fact]
+    public async Task A_note_about_a_replaced_node_names_its_endpoint()
+    {
+        await using StandInNode replaced = await StartAsync("n2", hasQuorum: false, guid: "former", idOfN2: "former");
+        await using StandInNode member = await StartAsync("n2");
+
+        string table = await RunAsync([replaced, member], "status").SucceedsAsync();
+
+        Assert.Contains($"{new Uri(replaced.Url).Port} (not the member n2): ", table, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_node_that_has_just_been_removed_gets_no_change_and_is_not_shown_as_still_needed()
+    {
+        await using StandInNode removed = await StandInNode.StartAsync("""
+            {
+              "stats": { "node_id": "n2", "raft_id": "n2", "wait_reason": "Node 'n2' was removed from the cluster." },
+              "cluster": { "guid": "own", "nodes": [ { "id": "n2", "raft_id": "n2", "standing": "leaving" } ] },
+              "groups": [ { "name": "system", "has_quorum": true } ]
+            }
+            """);
+        await using StandInNode member = await StartAsync("n1");
+
+        await RunAsync([removed, member], "member", "promote", "n3");
+        Rsctl.Result status = await RunAsync([removed], "status");
+
+        Assert.Equal((0, 1), (removed.Asked.Count, member.Asked.Count));
+        Assert.DoesNotContain("hasn't ended", status.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Nodes_that_have_missed_a_forced_recovery_are_neither_shown_nor_saved()
     {
         await using StandInNode superseded = await StartAsync("n1", applied: 9);
