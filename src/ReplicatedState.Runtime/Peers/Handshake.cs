@@ -153,7 +153,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
         else
             Copies.TryAdd((other.Node, other.PeerAddress), false);
         return $"Node '{recorded.Name}' comes from {other.PeerAddress}, and was at {recorded.PeerAddress}. "
-            + "It is accepted when nothing has answered at the old address for a moment.";
+            + "It is accepted when nothing has answered at the old address for 2 s. "
+            + "If that host was lost, its connections first have to reach transport.keep_alive_timeout.";
     }
 
     /// <summary>
