@@ -146,7 +146,7 @@ internal abstract partial class RetriedCall
     private void LearnOwnMembers()
     {
         if (Environment.Options.OwnNode is { } own)
-            Environment.Directory.Learn(new NamedMembers(own.Members, IsConfirmed: false));
+            Environment.Directory.Learn(new NamedMembers(own.Members, IsConfirmed: true));
     }
 
     private AttemptOutcome RetryUnreached(int nodes)

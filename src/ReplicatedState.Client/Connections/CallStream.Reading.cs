@@ -32,8 +32,9 @@ internal sealed partial class CallStream
             // The copy can fail for lack of memory. That ends the stream, and with it only the calls that are still pending.
             EndpointReply reply = fields.ToReply(keepsMemory ? joined : null);
 
-            // The transport's own answer to a cancellation has no index.
-            if (_unconfirmedMembers is { } members && Refusal.IsResult(reply.Status) && reply.Index != 0)
+            // The transport's own answer to a cancellation has no index. A large result wouldn't have named a change.
+            if (_unconfirmedMembers is { } members && Refusal.IsResult(reply.Status) && reply.Index != 0
+                && fields.Body.Length <= ClientProtocol.ResultWithMembersMax)
                 NoteMembers(members, isConfirmed: true);
             PendingReply? pending;
             lock (_gate)

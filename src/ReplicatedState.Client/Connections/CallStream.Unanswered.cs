@@ -44,10 +44,10 @@ internal sealed partial class CallStream
     public HashSet<string?> HeldUpMachines()
     {
         lock (_gate)
-            return [.. _pending.Values.Where(IsHeldUp).Select(static pending => pending.Machine)];
+            return IsOpening ? [.. _pending.Values.Where(CanMove).Select(static pending => pending.Machine)] : [];
 
-        bool IsHeldUp(PendingReply pending) => pending.Kind is ClientCallKind.Command or ClientCallKind.OpenSession
-            || (IsOpening && pending.Kind is ClientCallKind.Query or ClientCallKind.Watch);
+        // A search asks its own questions by closing sessions.
+        static bool CanMove(PendingReply pending) => pending.Kind is not (ClientCallKind.CloseSession or ClientCallKind.Page);
     }
 
     private void SetDeadline(PendingReply pending, in ClientRequest request)

@@ -21,7 +21,7 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Whether a connection is open, to a node that answers for itself and forwards nothing.</summary>
     bool IsDirect { get; }
 
-    /// <summary>The machines whose commands wait here, and while the node hasn't accepted the connection, whose reads do.</summary>
+    /// <summary>The machines whose calls wait for the node to accept the connection, and could go to another.</summary>
     HashSet<string?> HeldUpMachines();
 
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>

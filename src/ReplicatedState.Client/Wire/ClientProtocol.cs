@@ -47,6 +47,9 @@ internal static class ClientProtocol
     /// <summary>A node never refuses a result of up to this many bytes for that reason.</summary>
     public const int SmallResultMax = 4096;
 
+    /// <summary>The largest result that comes with changed members. A larger one might exceed the message size with them.</summary>
+    public const int ResultWithMembersMax = 4096;
+
     /// <summary>The stream of calls.</summary>
     public static StreamName Call { get; } = new(ServiceName, "Call");
 

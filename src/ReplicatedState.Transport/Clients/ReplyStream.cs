@@ -22,8 +22,6 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
     public const long UsualBytesMax = 32 * 1024 * 1024;
 
-    /// <summary>The largest reply that also carries the members' addresses. A larger one might exceed the message size with them.</summary>
-    private const int SmallReplyMax = 4096;
     private readonly Lock _gate = new();
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
@@ -202,7 +200,8 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         if (_ended)
             return;
         _cancelled?.Remove(id);
-        string? newMembers = reply.Body.Length <= SmallReplyMax && members?.Invoke() is { } known && known != _sentMembers ? known : null;
+        bool hasRoom = reply.Body.Length <= ClientProtocol.ResultWithMembersMax;
+        string? newMembers = hasRoom && members?.Invoke() is { } known && known != _sentMembers ? known : null;
         int size = NodeReplyCodec.Measure(id, reply, newMembers);
         var writer = new ProtoWriter(_outgoing.Append(ProtoWriter.SizeOfFrame(size)));
         writer.Frame(ClientProtocol.BatchItem, size);

@@ -10,7 +10,7 @@ public sealed class ElectionPollTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_single_call_repeats_its_second_delay_for_three_seconds_and_then_asks_all_nodes_between_growing_delays(bool isCommand)
+    public async Task A_single_call_repeats_its_second_delay_for_three_seconds_and_then_asks_all_nodes_between_delays(bool isCommand)
     {
         await RunAsync(client => isCommand ? client.CommandAsync("x") : client.QueryAsync("x"), electedAtMs: 5000);
 
