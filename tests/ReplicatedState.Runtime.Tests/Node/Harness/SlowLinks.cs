@@ -16,11 +16,14 @@ internal static class SlowLinks
     public static string InstanceFor(TestCluster cluster, int call) => cluster.Machines[1 + (call % (cluster.Machines.Count - 1))].Name;
 
     public static void AssertLinkWasUsed(List<Sent> sent, double least, double most) =>
-        Assert.InRange(sent.Sum(static each => each.IsOk ? each.Bytes : 0.0) / Seconds / LinkBytesPerSecond, least, most);
+        Assert.InRange(ShareOfLink(sent), least, most);
 
-    public static TestCluster Start(int instances, int shards = 1)
+    public static double ShareOfLink(List<Sent> sent) =>
+        sent.Sum(static each => each.IsOk ? each.Bytes : 0.0) / Seconds / LinkBytesPerSecond;
+
+    public static TestCluster Start(int instances, int shards = 1, ulong seed = 1)
     {
-        TestCluster cluster = IdleCluster.Start(machines: 1 + instances, configure: node => node.Options = node.Options with
+        TestCluster cluster = IdleCluster.Start(machines: 1 + instances, seed: seed, configure: node => node.Options = node.Options with
         {
             Shards = shards,
             Raft = SlowCommitTests.Raft with { MayCampaign = node.Name == "n1" },
@@ -31,9 +34,9 @@ internal static class SlowLinks
         return cluster;
     }
 
-    public static TestCluster BehindSlowLinks(int instances, int shards = 1)
+    public static TestCluster BehindSlowLinks(int instances, int shards = 1, ulong seed = 1)
     {
-        TestCluster cluster = Start(instances, shards);
+        TestCluster cluster = Start(instances, shards, seed);
         (cluster.Network.LaneBytesMax, cluster.Network.LaneFramesMax) = (16 << 20, int.MaxValue); // as real lanes
         cluster.Network.TransmissionUs = static (_, bytes) => bytes * 1_000_000L / LinkBytesPerSecond;
         return cluster;
