@@ -7,7 +7,7 @@ namespace ReplicatedState.Storage.PostgreSql;
 /// <summary>The server and the schema of a store: checked settings, new connections, and their name in messages.</summary>
 internal sealed class Database : IDisposable
 {
-    public const string WayOut = "If the log is lost, empty the data directory, drop the schema and replace the member.";
+    public const string WayOut = $"If the log is lost, the node needs an empty schema. {Advice.ReplaceNode}";
     private const string Keys = "storage.postgres_options.";
     private readonly NpgsqlDataSource _source;
 

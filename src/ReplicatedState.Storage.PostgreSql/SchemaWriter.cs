@@ -80,15 +80,15 @@ internal sealed class SchemaWriter : IDisposable
         if (logId != _link?.LogId)
         {
             throw Refusal(
-                $"holds the log of another data directory than {_directory.Path}. Give each node its own storage.postgres_options.schema. "
-                + "If the directory was emptied to replace the member, drop the schema too.");
+                $"holds the log of another data directory than {_directory.Path}. Is this node's volume mounted? Give each node its own "
+                + "storage.postgres_options.schema. If the directory was emptied to replace the member, rename or drop the schema too.");
         }
 
         if (transactions < known)
         {
             throw Refusal(
-                $"has lost commits: it has {transactions} of {known}. Was the database restored, or an asynchronous standby promoted? "
-                + Database.WayOut);
+                $"has lost commits: it has {transactions} of {known}. Is this the server that the node last wrote to? Was the database "
+                + $"restored, or an asynchronous standby promoted? {Database.WayOut}");
         }
 
         return (writerId, transactions);

@@ -51,11 +51,11 @@ public sealed partial class ZoneTreeLogStore
     public static ZoneTreeLogStore Open(IDisk disk, string directory, ZoneTreeLogStoreOptions? options = null, ILogger? logger = null)
     {
         string full = Path.GetFullPath(directory);
-        DirectoryFormat.Ensure(disk, full);
         var failure = new StoreFailure();
         ZoneTreeLogStore? store = null;
         try
         {
+            DirectoryFormat.Ensure(disk, full);
             store = new ZoneTreeLogStore(
                 disk, full, options ?? new ZoneTreeLogStoreOptions(), new StoreLogger(failure, logger ?? NullLogger.Instance), failure);
             failure.ThrowIfFailed();
@@ -79,8 +79,9 @@ public sealed partial class ZoneTreeLogStore
         }
         catch (Exception error)
         {
-            StorageFailedException refusal = error as StorageFailedException
-                ?? (failure.HasFailed ? failure.Record(error) : Refusal(full, JournalDamage.Find(disk, full) ?? error.Message, error));
+            StorageFailedException refusal = error as StorageFailedException ?? (failure.HasFailed || IsOfTheProcess(error)
+                ? failure.Record(error)
+                : Refusal(full, JournalDamage.Find(disk, full) ?? error.Message, error));
             failure.Record(refusal);
             store?.Dispose();
             throw refusal;
@@ -209,9 +210,10 @@ public sealed partial class ZoneTreeLogStore
     private StorageFailedException Contradiction(GroupLog log, string what) =>
         Refusal(_directory, string.Create(CultureInfo.InvariantCulture, $"group {log.Group} (slot {log.Slot}): {what}"), null);
 
-    private static StorageFailedException Refusal(string directory, string what, Exception? inner) => new(
-        $"The log in {directory} is damaged in a part that was already durable: {what}. The node may have lost votes or "
-        + "entries that it acknowledged, so it doesn't start. Empty its data directory and let it join again as a new member. "
-        + "Restore the directory from a backup only if the cluster has no other node.",
-        inner);
+    private static StorageFailedException Refusal(string directory, string what, Exception? inner) =>
+        new(Advice.ForDamagedLog(directory, what), inner);
+
+    /// <summary>A lack of memory, or a wrong assembly, says nothing about the log.</summary>
+    private static bool IsOfTheProcess(Exception error) => error.GetBaseException() is OutOfMemoryException
+        or TypeLoadException or MissingMemberException or FileLoadException or BadImageFormatException;
 }

@@ -21,7 +21,7 @@ internal static class EncryptionRules
     {
         if (changed.Keys.Current is not { } key)
             throw new InvalidConfigurationException(
-                "security.enable_encryption can't be turned off, and the next start needs the key: replace the node instead");
+                "security.enable_encryption can't be turned off, and the next start needs the key: see docs/encryption.md");
 
         // Whoever overwrote the file by mistake puts the old key back, which must still open the data then.
         EncryptionKey? inUse = running.Keys.Current;

@@ -67,8 +67,8 @@ internal sealed class DirectoryEncryption(
             // An empty log in its place would make the node forget its votes.
             if (_disk.ListFiles(_copyPath).Count == 0)
                 throw new StorageFailedException(
-                    $"The encryption was interrupted, and its copy of the log is missing: {_copyPath}. "
-                    + "Empty the data directory and let the node join again.");
+                    $"The encryption was interrupted, and its copy of the log is missing: {_copyPath}. Put it back, or replace the node. "
+                    + Advice.ReplaceNode);
             using (ILogStore copy = OpenCopy())
             {
                 if (keys.Stage == EncryptionStage.CopiedFromFiles)

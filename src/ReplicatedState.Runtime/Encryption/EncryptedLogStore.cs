@@ -163,8 +163,7 @@ internal sealed class EncryptedLogStore(ILogStore inner, KeyRing keys, long reco
         && Use(key, ref cipher).Decrypt(entry.Payload.Span, ContextOf(group, entry, stackalloc byte[ContextBytes])) is { } plain
             ? new Entry(entry.Index, entry.Term, entry.Kind, entry.LogTimeMs, Payload.Of(plain))
             : throw new LogReadException(
-                $"Entry {entry.Index} of group {group} was tampered with: it isn't what this node encrypted. "
-                + "Empty the data directory and let the node join again, or restore a backup.");
+                $"Entry {entry.Index} of group {group} was tampered with: it isn't what this node encrypted. {Advice.ReplaceNode}");
 
     private static Cipher Use(EncryptionKey key, ref Cipher? cipher)
     {

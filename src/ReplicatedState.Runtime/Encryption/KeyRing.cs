@@ -70,8 +70,8 @@ internal sealed class KeyRing(IDisk disk, string path, RaftId node, EncryptionKe
                 .ToImmutableSortedDictionary(static key => key.Id, static key => key),
         };
 
-        StorageFailedException Unusable(string why) =>
-            new($"The file of data keys {path} {why}. Empty the data directory and let the node join again, or restore a backup.");
+        StorageFailedException Unusable(string why) => new(
+            $"The file of data keys {path} {why}. Put this node's own current file back, and its own node.json. {Advice.ReplaceNode}");
     }
 
     public EncryptionKey? Find(ulong id) => _keys.GetValueOrDefault(id);

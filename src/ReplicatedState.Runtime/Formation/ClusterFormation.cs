@@ -61,7 +61,7 @@ internal sealed class ClusterFormation(
             throw new StorageFailedException(
                 $"The data directory {directory.Path} belongs to a member of the cluster {cluster}, and its log is missing: "
                 + $"{directory.LogPath} holds nothing of it. Is a volume not mounted, or was only a part restored? Put the log back. "
-                + "Where it is lost, empty the whole data directory and readmit the node (IClusterAdmin.ReplaceMemberAsync).");
+                + Advice.ReplaceNode);
         }
 
         foreach (GroupId group in store.Groups)
@@ -75,8 +75,8 @@ internal sealed class ClusterFormation(
             {
                 throw new StorageFailedException(
                     $"The data directory {directory.Path} holds the log of a cluster (group {group} up to entry {stored.LastIndex}, "
-                    + $"term {stored.HardState.Term}), but its node.json names none. "
-                    + "Restore node.json from a backup, or empty the directory and let the node join again as a new member.");
+                    + $"term {stored.HardState.Term}), but its node.json names none. Restore node.json from a backup. "
+                    + Advice.ReplaceNode);
             }
         }
     }
@@ -100,7 +100,7 @@ internal sealed class ClusterFormation(
             node.Fail(
                 $"The data directory {directory.Path} holds the log of the cluster {recorded}, and its node.json names the cluster {own}: "
                 + (node.Identity.AwaitsLog
-                    ? "this node began to form the first one, and was then added to the second. Empty the directory and readmit the node."
+                    ? $"this node began to form the first one, and was then added to the second. {Advice.ReplaceNode}"
                     : "the file came from another node, perhaps with a deployment. "
                         + "Put this node's own node.json back, from a backup or the deployment before."),
                 null);

@@ -26,7 +26,7 @@ internal sealed class LostEntriesGuard(NodeContext node, ClusterView view, Distr
     {
         string sentence = $"This disk holds less than this node acknowledged: group {group.Id} ('{group.Name}') ends at entry {lost.Last}, "
             + $"and '{view.NameOf(lost.Leader)}', which leads, was told that {lost.Acknowledged} is here. It was restored from a backup, "
-            + "or lost synced writes. What it promised can't be relied on: wipe the data directory and readmit the node.";
+            + $"or lost synced writes. What it promised can't be relied on. {Advice.ReplaceNode}";
         Volatile.Write(ref _hasLostEntries, true);
         supervisor.Post(() =>
         {

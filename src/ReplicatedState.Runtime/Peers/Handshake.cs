@@ -117,7 +117,8 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
                     + $"this node '{node.Options.Name}' to {own}; both are labelled '{other.ClusterLabel}'.";
             if (identity.Epoch != other.Epoch)
                 return $"ClusterMismatch: the cluster was recovered by force; node '{other.Name}' is of epoch {other.Epoch}, this node "
-                    + $"'{node.Options.Name}' of epoch {identity.Epoch}. Empty the data directory of the older one and let it join again.";
+                    + $"'{node.Options.Name}' of epoch {identity.Epoch}. If that recovery was a mistake, stop the newer node and restart "
+                    + "the others. Otherwise empty the data directory of the older one, and add it again.";
 
             // Another survivor may have been recovered too. It has the same epoch and terms, so it would pass for a leader.
             if (IsRecovering)
@@ -138,9 +139,10 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             return null;
         if (Copies.GetValueOrDefault((other.Node, other.PeerAddress)))
             return $"SecondNode: two nodes have the identity of '{recorded.Name}' ({other.Node}): one answers at {recorded.PeerAddress}, "
-                + $"where the member is, and one says that it is at {other.PeerAddress}. The data directory was copied. "
-                + "The first one goes on. Stop the other one, empty its data directory, and add it under a name of its own. "
-                + "If the first one is gone for good, readmit the emptied one: "
+                + $"where this node's records have it, and one says that it is at {other.PeerAddress}. The data directory was copied. "
+                + "If the leader lists the member at the second address (rsctl member list), this node has missed its move: stop the "
+                + "first one, and restart this node. Otherwise stop the second one, empty its data directory, and add it under a name of "
+                + "its own. If the first one is gone for good, readmit the emptied one: "
                 + $"POST /consensus/cluster/nodes/{Uri.EscapeDataString(other.Name)}/readmit on another node.";
 
         Peer? there = peers.At(recorded.Name, recorded.PeerAddress);

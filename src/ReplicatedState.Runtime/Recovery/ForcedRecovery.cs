@@ -57,12 +57,14 @@ public sealed class ForcedRecovery : IDisposable
             throw new StorageFailedException(
                 $"The node '{_identity.Name}' in {directory.Path} belongs to no cluster: there is nothing to recover.");
         var distrust = new DistrustFiles(directory.Disk, directory.DistrustPath);
-        RefuseIfDistrusted(distrust.LostEntries);
+        if (distrust.LostEntries is not null)
+            throw Distrusted("it holds less than its node acknowledged", distrust.LostEntriesPath);
         _markerFile = new RecoveryMarkerFile(directory);
         _begun = _markerFile.Read();
         ulong last = _begun is null ? store.Load(GroupId.System).LastIndex : _begun.Starts[GroupId.System].Index - 1;
         _cluster = ClusterRecords.At(store, _snapshots, last);
-        RefuseIfDistrusted(distrust.ReadAll().FirstOrDefault(record => !_cluster.IsRetired(record.Group))?.Sentence);
+        if (distrust.ReadAll().FirstOrDefault(record => !_cluster.IsRetired(record.Group)) is { } quarantine)
+            throw Distrusted($"group {quarantine.Group} is in quarantine, so its state may be wrong", distrust.PathOf(quarantine.Group));
         if (!_cluster.Members.TryGetValue(_identity.RaftId, out Member? survivor))
         {
             throw new StorageFailedException(
@@ -174,15 +176,12 @@ public sealed class ForcedRecovery : IDisposable
     }
 
     /// <summary>
-    /// Refuses a directory that has lost entries or has a quarantined replica. Its node couldn't serve calls, and no other member would be
-    /// left to repair it.
+    /// Such a node couldn't serve calls, and no other member would be left to repair it. The record's own sentence isn't repeated, because
+    /// it is written for a cluster that has a leader.
     /// </summary>
-    private void RefuseIfDistrusted(string? reason)
-    {
-        if (reason is not null)
-            throw new StorageFailedException(
-                $"The data directory {_directory.Path} isn't trusted, so another node's has to be recovered: {reason}");
-    }
+    private StorageFailedException Distrusted(string why, string record) => new(
+        $"The data directory {_directory.Path} isn't trusted: {why}. Recover another node's, or restore a backup. If there is neither, "
+        + $"copy this directory, delete {record}, and run the command again.");
 
     private RecoveryMarker Begin()
     {

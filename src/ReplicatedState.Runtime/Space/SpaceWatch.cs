@@ -65,7 +65,10 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         if (!node.IsStopped && !directory.HasIdentity)
         {
             // Writes to deleted files succeed, and are gone when the process ends.
-            node.Fail($"The node's files in {directory.Path} were deleted while it ran, so its writes aren't durable. Replace it.", null);
+            node.Fail(
+                $"The node's files in {directory.Path} were deleted while it ran, or moved: node.json is gone. If the directory was "
+                + $"renamed or unmounted, put it back and start the node. {Advice.ReplaceNode}",
+                null);
             return;
         }
 

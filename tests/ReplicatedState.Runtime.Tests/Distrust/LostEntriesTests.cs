@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -25,7 +26,7 @@ public sealed class LostEntriesTests
             "This disk holds less than this node acknowledged: group 1 ('tally') ends at entry",
             restored.Running!.Failure!.Sentence,
             StringComparison.Ordinal);
-        Assert.Contains("wipe the data directory and readmit the node", restored.Running!.Failure!.Sentence, StringComparison.Ordinal);
+        Assert.Contains(Advice.ReplaceNode, restored.Running!.Failure!.Sentence, StringComparison.Ordinal);
         cluster.RunUntil(
             () => cluster.Leader.Group()!.Peers
                 .Single(peer => peer.Name == restored.Name).Refusal

@@ -162,7 +162,7 @@ public sealed class DiskTroubleTests
             directory.WriteIdentity(directory.ReadIdentity()! with { ClusterGuid = null });
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(node.Start);
         Assert.Contains("holds the log of a cluster", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("join again as a new member", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(Advice.ReplaceNode, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -174,7 +174,7 @@ public sealed class DiskTroubleTests
         node.Restore(new KeptLogStore());
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(node.Start);
         Assert.Contains("its log is missing", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("readmit the node", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(Advice.ReplaceNode, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -243,6 +243,32 @@ public sealed class ForcedRecoveryTests
             "belongs to no cluster", Assert.Throws<StorageFailedException>(() => Open(newcomer)).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_refusal_of_a_distrusted_survivor_names_the_record_whose_deletion_lets_it_recover(bool hasLostEntries)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        Run(cluster, Tally.Add("a", 1));
+        GroupId group = cluster.Leader.Group()!.Group;
+        TestNode survivor = LeaveOne(cluster, cluster.Leader);
+        var distrust = new DistrustFiles(survivor.Disk, "/data/distrust");
+        string record = hasLostEntries ? distrust.LostEntriesPath : distrust.PathOf(group);
+        if (hasLostEntries)
+            distrust.KeepLostEntries("Wipe it.");
+        else
+            distrust.Keep(new QuarantineRecord(group, 1, "Wipe it."));
+
+        string refusal = Assert.Throws<StorageFailedException>(() => Open(survivor)).Message;
+
+        Assert.Contains($"delete {record},", refusal, StringComparison.Ordinal);
+        Assert.DoesNotContain("Wipe", refusal, StringComparison.Ordinal);
+        survivor.Disk.Delete(record);
+        Recover(survivor);
+        survivor.Start();
+        Run(cluster, Tally.Add("a", 1));
+    }
+
     private static TestNode LeaveOne(TestCluster cluster, TestNode survivor)
     {
         foreach (TestNode node in cluster.Nodes.Where(static node => node.Running is not null))

@@ -47,7 +47,7 @@ public sealed class JournalDamageTests
         _disk.FlipBit(newest, offset: 500, bit: 3);
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => Open());
         Assert.Matches($"{newest} at offset [0-9]+:", refusal.Message);
-        Assert.Contains("join again as a new member", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(Advice.ReplaceNode, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -21,7 +21,7 @@ public sealed class ZoneTreeDamageTests
         _disk.FlipBit(JournalFile(), offset: 700, bit: 3);
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(() => ZoneTreeLogStore.Open(_disk, Directory, Options));
         Assert.Contains($"{JournalFile()} at offset ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains("join again as a new member", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(Advice.ReplaceNode, refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -77,8 +77,7 @@ internal sealed class SnapshotRestore(
 
     private Exception Missing() => group == GroupId.System
         ? new StorageFailedException(
-            $"The snapshot of group {group} at {meta.Position} is missing. "
-            + "Put the file back, or empty the data directory and let the node join again as a new member.")
+            $"The snapshot of group {group} at {meta.Position} is missing. Put the file back. {Advice.ReplaceNode}")
         : new InvalidSnapshotException($"The file of the snapshot at {meta.Position} is missing");
 
     private GroupMachine Read(GroupMachine machine, StoredSnapshot file)

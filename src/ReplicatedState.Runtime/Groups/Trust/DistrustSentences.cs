@@ -20,7 +20,7 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
         $"{Who} is in quarantine: at entry {verdict.At.Index} {What(verdict.Hash)} {Own(verdict)}, "
         + $"the voters differ, and no majority is known to have the same. It isn't known which state is right, so none of them answers. "
         + $"Decide which voter's state to keep, stop that node, delete {files.PathOf(group.Id)} there, and start it again: "
-        + $"the others reinstall from it.");
+        + $"the others reinstall from it. It applies its log anew, so a command that isn't deterministic may give yet another result.");
 
     public string Doubt(in Verdict verdict, string other) => string.Create(
         CultureInfo.InvariantCulture,
@@ -35,7 +35,7 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
 
     private string WayOut => node.Options.Raft.ReinstallQuarantined
         ? "Its state is reinstalled from a snapshot of the leader's; nothing has to be done. If it comes back here, look for the command."
-        : "raft.reinstall_quarantined is off: set it and restart, or wipe the data directory and readmit the node.";
+        : $"raft.reinstall_quarantined is off: set it and restart. {Advice.ReplaceNode}";
 
     private static string What(HashKind hash) => hash == HashKind.Apply ? "its apply hash is" : "the hash of its state is";
 

@@ -17,19 +17,19 @@ internal sealed class DistrustFiles(IDisk disk, string path)
 {
     private const int BytesMax = 64 * 1024;
     private const string Extension = ".json";
-    private const string LostEntriesName = "lost-entries" + Extension;
     private static readonly JsonWriterOptions Indented = new() { Indented = true };
 
     /// <summary>The path of a group's record, whether it exists or not.</summary>
     public string PathOf(GroupId group) =>
         Path.Combine(path, string.Create(CultureInfo.InvariantCulture, $"group-{group.Value}{Extension}"));
 
+    /// <summary>The path of the record of lost entries, whether it exists or not.</summary>
+    public string LostEntriesPath => Path.Combine(path, "lost-entries" + Extension);
+
     /// <summary>Why this directory must not be used any more; null if it may be used.</summary>
-    public string? LostEntries =>
-        disk.FileExists(Path.Combine(path, LostEntriesName))
-            ? Read(Path.Combine(path, LostEntriesName)).Sentence
-                ?? "This disk holds less than this node acknowledged. Wipe it and readmit the node."
-            : null;
+    public string? LostEntries => disk.FileExists(LostEntriesPath)
+        ? Read(LostEntriesPath).Sentence ?? $"This disk holds less than this node acknowledged. {Advice.ReplaceNode}"
+        : null;
 
     /// <summary>The recorded quarantines.</summary>
     public IReadOnlyList<QuarantineRecord> ReadAll()
@@ -67,7 +67,7 @@ internal sealed class DistrustFiles(IDisk disk, string path)
     }
 
     /// <summary>Records that the directory must not be used again; durable when it returns.</summary>
-    public void KeepLostEntries(string sentence) => Write(Path.Combine(path, LostEntriesName), 0, sentence);
+    public void KeepLostEntries(string sentence) => Write(LostEntriesPath, 0, sentence);
 
     private (ulong Index, string? Sentence) Read(string file)
     {

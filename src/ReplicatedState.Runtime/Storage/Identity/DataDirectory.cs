@@ -90,7 +90,7 @@ public sealed class DataDirectory : IDisposable
         {
             throw new StorageFailedException(
                 $"The data directory {Path} holds data but no node.json, so it isn't known which node's data it is. "
-                + "Restore node.json from a backup, or empty the directory and let the node join again as a new member.");
+                + $"Restore node.json from a backup. {Advice.ReplaceNode}");
         }
 
         return identity;

@@ -65,8 +65,7 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
         int format = root.GetProperty("format").GetInt32();
         if (format == EncryptedFormat && !disk.FileExists(KeysPath))
             throw new StorageFailedException(
-                $"The data is encrypted, and the file of its data keys is missing: {KeysPath}. "
-                + "Empty the data directory and let the node join again, or restore a backup.");
+                $"The data is encrypted, and the file of its data keys is missing: {KeysPath}. Put it back. {Advice.ReplaceNode}");
         if (format is not (Format or EncryptedFormat))
         {
             throw new StorageFailedException(
@@ -104,8 +103,6 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
         return file.Read(0, bytes) == bytes.Length ? bytes : throw Damaged("it ends early", null);
     }
 
-    private StorageFailedException Damaged(string why, Exception? inner) => new(
-        $"The node's identity is damaged: {path}: {why}. Restore the file from a backup, "
-        + "or empty the data directory and let the node join again as a new member.",
-        inner);
+    private StorageFailedException Damaged(string why, Exception? inner) =>
+        new($"The node's identity is damaged: {path}: {why}. Restore the file from a backup. {Advice.ReplaceNode}", inner);
 }

@@ -70,10 +70,7 @@ internal sealed class JournalFiles
     public StorageFailedException Damaged(ulong number, long offset, string what) => Refusal(
         _directory, string.Create(CultureInfo.InvariantCulture, $"{PathOf(number)} at offset {offset}: {what}"));
 
-    public static StorageFailedException Refusal(string directory, string what) => new(
-        $"The log in {directory} is damaged in a part that was already durable: {what}. The node may have lost votes or "
-        + "entries that it acknowledged, so it doesn't start. Empty its data directory and let it join again as a new member. "
-        + "Restore the directory from a backup only if the cluster has no other node.");
+    public static StorageFailedException Refusal(string directory, string what) => new(Advice.ForDamagedLog(directory, what));
 
     /// <summary>
     /// Follows the chain backwards from the newest segment with a complete start. Newer segments, whose start isn't complete, are the torn

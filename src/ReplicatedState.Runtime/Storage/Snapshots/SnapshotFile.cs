@@ -59,8 +59,8 @@ internal static class SnapshotFile
 
     /// <summary>The exception for a file that isn't what it was when it was finished.</summary>
     public static InvalidSnapshotException Damaged(string path, long offset, string why) => new(
-        $"The snapshot is damaged: {path} at offset {offset}: {why}. If a node doesn't start because of this, "
-        + "empty its data directory and let it join again as a new member.");
+        $"The snapshot is damaged: {path} at offset {offset}: {why}. A node that doesn't start because of this has to be replaced. "
+        + Advice.ReplaceNode);
 
     private static SnapshotHeader ReadHeader(Reader reader)
     {
