@@ -14,21 +14,11 @@ internal sealed partial class EventLog
 
     internal const int PageHeaderCount = 2;
     internal const int PageEventPartsCount = 4;
+    private static readonly Ring<int> NoNumbers = new();
 
-    /// <summary>Whether there is an event of a type at an offset or after it. Advances the offset past events of other types.</summary>
-    public bool TryFind(uint id, ref EventOffset from)
-    {
-        for (int at = Find(from); at < _count; at++)
-        {
-            ref LoggedEvent found = ref this[at];
-            from = found.Offset;
-            if (found.Id == id)
-                return true;
-            from = from.Next;
-        }
-
-        return false;
-    }
+    /// <summary>Whether there is an event of a type at an offset or after it.</summary>
+    public bool Has(uint id, EventOffset from) =>
+        NumbersOf(id) is { Count: > 0 } numbers && EventOf(numbers[numbers.Count - 1]).Offset >= from;
 
     /// <summary>Writes a page of events of one type, starting at an offset.</summary>
     /// <param name="writer">Receives the page.</param>
@@ -38,31 +28,24 @@ internal sealed partial class EventLog
     /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
     public void WritePage(ref MessagePackWriter writer, uint id, EventOffset from, ulong applied, int replySizeMax = int.MaxValue)
     {
-        int begin = Find(from);
+        Ring<int> numbers = NumbersOf(id);
+        int begin = Find(numbers, from);
         int end = begin;
-        int count = 0;
-        long bytes = 0;
-        for (; end < _count && count < PageCountMax && bytes < PageBytesMax; end++)
+        for (long bytes = 0; end < numbers.Count && end - begin < PageCountMax && bytes < PageBytesMax; end++)
         {
-            if (this[end].Id != id)
-                continue;
-
             // An event's size includes more overhead than its encoding and the page's header take.
-            if (count > 0 && bytes + this[end].SizeBytes > replySizeMax)
+            bytes += EventOf(numbers[end]).SizeBytes;
+            if (end > begin && bytes > replySizeMax)
                 break;
-            count++;
-            bytes += this[end].SizeBytes;
         }
 
-        writer.WriteArrayHeader(PageHeaderCount + count);
-        EventOffset next = end == _count ? Max(from, Max(End, new EventOffset(applied + 1, 0))) : this[end].Offset;
+        writer.WriteArrayHeader(PageHeaderCount + end - begin);
+        EventOffset next = end < numbers.Count ? EventOf(numbers[end]).Offset : Max(from, Max(End, new EventOffset(applied + 1, 0)));
         writer.Write(next.Index);
         writer.Write(next.Ordinal);
         for (int at = begin; at < end; at++)
         {
-            ref LoggedEvent written = ref this[at];
-            if (written.Id != id)
-                continue;
+            ref LoggedEvent written = ref EventOf(numbers[at]);
             writer.WriteArrayHeader(PageEventPartsCount);
             writer.Write(written.Offset.Index);
             writer.Write(written.Offset.Ordinal);
@@ -72,4 +55,25 @@ internal sealed partial class EventLog
     }
 
     private static EventOffset Max(EventOffset a, EventOffset b) => a > b ? a : b;
+
+    private Ring<int> NumbersOf(uint id) => _numbersByType.TryGetValue(id, out Ring<int>? numbers) ? numbers : NoNumbers;
+
+    private ref LoggedEvent EventOf(int number) => ref _events[number - _oldestNumber];
+
+    /// <summary>Returns the position of the first of these events that is at an offset or after it.</summary>
+    private int Find(Ring<int> numbers, EventOffset from)
+    {
+        int low = 0;
+        int high = numbers.Count;
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            if (EventOf(numbers[middle]).Offset < from)
+                low = middle + 1;
+            else
+                high = middle;
+        }
+
+        return low;
+    }
 }

@@ -13,14 +13,14 @@ internal sealed partial class EventLog
     /// <summary>Writes all kept events. Call it only between commands.</summary>
     public void Write(ref MessagePackWriter writer)
     {
-        writer.WriteArrayHeader(HeaderCount + _count);
+        writer.WriteArrayHeader(HeaderCount + Count);
         writer.Write(Floor.Index);
         writer.Write(Floor.Ordinal);
         writer.Write(End.Index);
         writer.Write(End.Ordinal);
-        for (int i = 0; i < _count; i++)
+        for (int i = 0; i < Count; i++)
         {
-            ref LoggedEvent written = ref this[i];
+            ref LoggedEvent written = ref _events[i];
             writer.WriteArrayHeader(EventPartsCount);
             writer.Write(written.Offset.Index);
             writer.Write(written.Offset.Ordinal);
@@ -54,7 +54,7 @@ internal sealed partial class EventLog
         }
 
         Require(log.Floor == floor, "their size exceeds the maximum");
-        Require(end >= floor && (log._count == 0 ? end == floor : end == log.End), "their end doesn't match the last event");
+        Require(end >= floor && (log.Count == 0 ? end == floor : end == log.End), "their end doesn't match the last event");
         log.End = end;
         return log;
     }

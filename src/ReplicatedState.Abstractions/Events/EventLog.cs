@@ -28,14 +28,17 @@ internal sealed partial class EventLog
     public const int EmittedBytesMax = 1024 * 1024;
 
     private readonly List<(uint Id, int End)> _emitted = [];
+    private readonly Ring<LoggedEvent> _events = new();
+
+    /// <summary>The numbers of each type's events, so that a watch of a rare type doesn't read the others. They may overflow.</summary>
+    private readonly Dictionary<uint, Ring<int>> _numbersByType = [];
+
     private RequestBuffer? _bytesEmitted;
-    private LoggedEvent[] _ring = [];
-    private int _first;
-    private int _count;
+    private int _oldestNumber;
     private long _bytes;
 
     /// <summary>The number of kept events.</summary>
-    public int Count => _count;
+    public int Count => _events.Count;
 
     /// <summary>The offset from which on all events are kept.</summary>
     public EventOffset Floor { get; private set; }
@@ -45,8 +48,6 @@ internal sealed partial class EventLog
 
     /// <summary>The encoded values of the running command's events, concatenated.</summary>
     public ReadOnlySpan<byte> Emitted => _bytesEmitted is null ? default : _bytesEmitted.Written.Span;
-
-    private ref LoggedEvent this[int at] => ref _ring[(_first + at) & (_ring.Length - 1)];
 
     /// <summary>Adds an event of the running command.</summary>
     /// <exception cref="CommandRejectedException">The command has emitted too many events or bytes.</exception>
@@ -99,12 +100,12 @@ internal sealed partial class EventLog
 
     private void Add(in LoggedEvent added)
     {
-        if (_count == CountMax)
+        if (Count == CountMax)
             DropOldest();
-        if (_count == _ring.Length)
-            Grow();
-        _count++;
-        this[_count - 1] = added;
+        if (!_numbersByType.TryGetValue(added.Id, out Ring<int>? numbers))
+            _numbersByType.Add(added.Id, numbers = new Ring<int>());
+        numbers.Add(_oldestNumber + Count);
+        _events.Add(added);
         _bytes += added.SizeBytes;
         End = added.Offset.Next;
         while (_bytes > BytesMax)
@@ -113,37 +114,10 @@ internal sealed partial class EventLog
 
     private void DropOldest()
     {
-        ref LoggedEvent oldest = ref this[0];
+        LoggedEvent oldest = _events.RemoveOldest();
+        _numbersByType[oldest.Id].RemoveOldest();
+        _oldestNumber++;
         Floor = oldest.Offset.Next;
         _bytes -= oldest.SizeBytes;
-        oldest = default;
-        _first = (_first + 1) & (_ring.Length - 1);
-        _count--;
-    }
-
-    private void Grow()
-    {
-        var grown = new LoggedEvent[Math.Max(16, _ring.Length * 2)];
-        for (int i = 0; i < _count; i++)
-            grown[i] = this[i];
-        _ring = grown;
-        _first = 0;
-    }
-
-    /// <summary>Returns the position of the first event at an offset or after it, counted from the oldest event.</summary>
-    private int Find(EventOffset from)
-    {
-        int low = 0;
-        int high = _count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            if (this[middle].Offset < from)
-                low = middle + 1;
-            else
-                high = middle;
-        }
-
-        return low;
     }
 }

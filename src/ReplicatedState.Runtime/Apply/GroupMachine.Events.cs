@@ -16,8 +16,8 @@ public sealed partial class GroupMachine
     /// <summary>The first position from which on all events are kept.</summary>
     internal EventOffset EventsFloor => _effects.Events.Floor;
 
-    /// <inheritdoc cref="EventLog.TryFind"/>
-    internal bool TryFindEvent(uint id, ref EventOffset from) => _effects.Events.TryFind(id, ref from);
+    /// <inheritdoc cref="EventLog.Has"/>
+    internal bool HasEvent(uint id, EventOffset from) => _effects.Events.Has(id, from);
 
     /// <summary>Writes a page of the events from a position on.</summary>
     /// <param name="id">Which of the machine's events.</param>

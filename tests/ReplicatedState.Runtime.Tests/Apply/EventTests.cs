@@ -200,6 +200,33 @@ public sealed class EventTests
     }
 
     [Fact]
+    public void Pages_have_every_kept_event_of_their_type_after_others_were_dropped_and_after_a_restore()
+    {
+        _replica.Apply(EntryKind.Version, VersionPayloadOf(2));
+        var emitted = new List<(EventOffset Offset, string Text)>();
+        for (int i = 0; i < 60; i++)
+        {
+            ulong index = _replica.CallOnce(Tally.Emit($"{i}-", texts: i % 3 * 40, numbers: 3_000))!.Index;
+            emitted.AddRange(Read(_replica, new EventOffset(index, 0)).Found.Select(static found => (found.Offset, found.Text)));
+        }
+
+        Assert.Equal(2_400, emitted.Count);
+        foreach (Replica replica in new[] { _replica, _replica.Restored() })
+        {
+            var read = new List<(EventOffset, string)>();
+            for (EventOffset from = replica.Machine.EventsFloor; replica.Machine.HasEvent(Tally.TextEvent, from);)
+            {
+                EventPageContent page = Read(replica, from);
+                read.AddRange(page.Found.Select(static found => (found.Offset, found.Text)));
+                from = page.Next;
+            }
+
+            Assert.InRange(read.Count, 800, 900);
+            Assert.Equal(emitted.Where(kept => kept.Offset >= replica.Machine.EventsFloor), read);
+        }
+    }
+
+    [Fact]
     public void A_damaged_list_of_events_is_refused_and_the_old_state_stays()
     {
         _replica.CallOnce(Tally.Emit("a", 3));

@@ -1,5 +1,7 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Events;
 using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Transport;
@@ -91,19 +93,55 @@ public sealed class WatchTests
         Assert.All(watches[..4], watch => Assert.Equal(["a0"], watch.Events.Texts));
     }
 
-    [Fact]
-    public void A_watch_that_finds_the_machine_busy_gets_an_event_that_the_waiting_ones_have_passed()
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 200)]
+    public void A_watch_that_finds_the_machine_busy_gets_an_event_that_the_waiting_ones_have_passed(bool oneLeaves, int busyMs)
     {
         TestCluster cluster = TestCluster.Formed(1);
         ulong index = Emit(cluster, "old");
-        TestCall waiting = cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index + 1));
+        TestCall[] waiting = [.. Enumerable.Range(0, 2).Select(_ => cluster.Leader.Watch(Tally.TextEvent, Position(cluster, index + 1)))];
         cluster.RunFor(50);
+        waiting[0].IsCancelled = oneLeaves;
 
-        TestCall late = WatchWhileBusy(cluster, Position(cluster, index));
-        cluster.RunUntil(() => late.IsComplete, withinMs: 500);
+        TestCall late = WatchWhileBusy(cluster, Position(cluster, index), busyMs);
+        cluster.RunUntil(() => late.IsComplete, withinMs: 100);
 
         Assert.Equal(["old0"], late.Events.Texts);
-        Assert.False(waiting.IsComplete);
+        Assert.Equal([oneLeaves, false], waiting.Select(watch => watch.IsComplete));
+    }
+
+    [Fact]
+    public void A_watch_that_is_due_before_its_first_check_keeps_its_position()
+    {
+        var replica = new Replica();
+        replica.Apply(EntryKind.NoOp);
+        var old = new EventOffset(replica.CallOnce(Tally.Emit("old"))!.Index, 0);
+        var pending = new PendingWatches(completions: null!);
+        TestCall[] watches = [new() { WatchedTo = old.Next }, new() { WatchedTo = old }];
+        pending.Add(watches[0], Tally.TextEvent, untilMs: 0);
+        pending.AnswerReady(replica.Machine, static _ => 0);
+        pending.Add(watches[1], Tally.TextEvent, untilMs: 0);
+        var due = new List<NodeRequest>();
+
+        pending.TakeDue(nowMs: 0, due);
+
+        Assert.Equal([old.Next, old], due.Select(static watch => watch.WatchedTo));
+    }
+
+    [Fact]
+    public void Neither_a_new_watch_nor_an_event_of_another_type_touches_the_waiting_watches()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        EventPosition from = Position(cluster, Emit(cluster, "old") + 1);
+        TestCall waiting = cluster.Leader.Watch(Tally.TextEvent, from);
+        TestCall other = cluster.Leader.Command(Tally.Emit("x", texts: 0, numbers: 3));
+        cluster.RunUntil(() => other.IsComplete);
+
+        WatchWhileBusy(cluster, from);
+        cluster.RunFor(50);
+
+        Assert.Equal(from.Offset, waiting.WatchedTo);
     }
 
     [Fact]
@@ -271,7 +309,7 @@ public sealed class WatchTests
     }
 
     /// <summary>Lets the shard take a watch while another thread holds the machine.</summary>
-    private static TestCall WatchWhileBusy(TestCluster cluster, EventPosition from)
+    private static TestCall WatchWhileBusy(TestCluster cluster, EventPosition from, int busyMs = 0)
     {
         GroupReplica group = cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!;
         using var held = new SemaphoreSlim(0);
@@ -286,6 +324,7 @@ public sealed class WatchTests
         held.Wait();
         TestCall watch = cluster.Leader.Watch(Tally.TextEvent, from);
         cluster.Scheduler.RunUntilIdle();
+        cluster.RunFor(busyMs);
         done.Release();
         holder.Join();
         Assert.False(watch.IsComplete);

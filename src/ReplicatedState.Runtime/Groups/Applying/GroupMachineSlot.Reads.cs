@@ -162,7 +162,7 @@ internal sealed partial class GroupMachineSlot
                 return ReplyStatus.TooFarBehind;
             }
 
-            isEmpty = !machine.TryFindEvent(watch.EventId, ref from);
+            isEmpty = !machine.HasEvent(watch.EventId, from);
             machine.WriteEvents(watch.EventId, from, body, replySizeMax);
             return ReplyStatus.Ok;
         }

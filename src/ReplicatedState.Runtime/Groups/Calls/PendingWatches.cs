@@ -25,23 +25,13 @@ internal sealed class PendingWatches(Completions completions)
     /// <summary>Whether events have been emitted since the watches were last checked.</summary>
     public bool HasNews(GroupMachine machine) => Count > 0 && machine.EventsEnd != _seen;
 
-    /// <summary>Adds a watch.</summary>
-    /// <param name="call">The call.</param>
-    /// <param name="watch">Which of the machine's events, and from which position on.</param>
-    /// <param name="untilMs">When it stops waiting.</param>
-    /// <param name="isChecked">Whether it is known to have no event yet.</param>
-    public void Add(NodeRequest call, in EventRequest watch, long untilMs, bool isChecked)
+    /// <summary>Adds a watch of an event type, from its <see cref="NodeRequest.WatchedTo"/> on. It waits until a time at most.</summary>
+    public void Add(NodeRequest call, uint eventId, long untilMs)
     {
-        if (!_lists.TryGetValue(watch.EventId, out WatchList? list))
-            _lists.Add(watch.EventId, list = new WatchList());
-        if (list.Watches.Count == 0 || !isChecked)
-        {
-            list.ForgetCheck();
-            _seen = default;
-        }
-
-        call.WatchedTo = watch.From.Offset;
+        if (!_lists.TryGetValue(eventId, out WatchList? list))
+            _lists.Add(eventId, list = new WatchList());
         list.Watches.Add((call, untilMs));
+        _seen = default;
         Count++;
     }
 
@@ -53,32 +43,22 @@ internal sealed class PendingWatches(Completions completions)
         bool isComplete = true;
         foreach ((uint eventId, WatchList list) in _lists)
         {
-            if (list.CheckedTo is { } checkedTo)
-            {
-                bool hasEvent = IsReady(machine, eventId, ref checkedTo);
-                list.CheckedTo = checkedTo; // so that no watch scans the events before it again
-                if (!hasEvent)
-                    continue;
-            }
+            if (list.Checked > 0 && IsReady(machine, eventId, list.CheckedTo))
+                list.ForgetCheck();
 
-            list.ForgetCheck();
-            long bytes = 0;
-            int kept = 0;
-            for (int i = 0; i < list.Watches.Count; i++)
+            int next = list.Checked;
+            for (long bytes = 0; next < list.Watches.Count && bytes < TurnBytesMax; next++)
             {
-                NodeRequest call = list.Watches[i].Call;
-                EventOffset from = call.WatchedTo;
-                bool isReady = bytes < TurnBytesMax && IsReady(machine, eventId, ref from);
-                call.WatchedTo = from;
-                if (isReady)
+                NodeRequest call = list.Watches[next].Call;
+                if (IsReady(machine, eventId, call.WatchedTo))
                     bytes += answer(call);
                 else
-                    list.Watches[kept++] = list.Watches[i];
+                    list.Watches[list.Checked++] = list.Watches[next];
             }
 
-            Truncate(list, kept);
-            list.CheckedTo = bytes < TurnBytesMax ? machine.EventsEnd : null;
-            isComplete &= bytes < TurnBytesMax;
+            isComplete &= next == list.Watches.Count;
+            Remove(list, list.Checked, next);
+            list.CheckedTo = machine.EventsEnd;
         }
 
         _seen = isComplete ? machine.EventsEnd : default;
@@ -89,18 +69,21 @@ internal sealed class PendingWatches(Completions completions)
     {
         foreach ((uint eventId, WatchList list) in _lists)
         {
-            int kept = 0;
+            (int kept, int keptChecked) = (0, 0);
             for (int i = 0; i < list.Watches.Count; i++)
             {
                 if (list.Watches[i].Call.IsAbandoned)
                     completions.Refuse(list.Watches[i].Call, ReplyStatus.DeadlineExceeded, "The caller stopped watching.");
                 else if (list.Watches[i].UntilMs <= nowMs)
-                    into.Add(list.Advance(list.Watches[i].Call));
+                    into.Add(list.Advance(i));
                 else
                     list.Watches[kept++] = list.Watches[i];
+                if (i < list.Checked)
+                    keptChecked = kept;
             }
 
-            Truncate(list, kept);
+            list.Checked = keptChecked;
+            Remove(list, kept, list.Watches.Count);
             if (kept == 0)
                 _lists.Remove(eventId);
         }
@@ -119,35 +102,38 @@ internal sealed class PendingWatches(Completions completions)
         Count = 0;
     }
 
-    private static bool IsReady(GroupMachine machine, uint eventId, ref EventOffset from) =>
-        from < machine.EventsFloor || machine.TryFindEvent(eventId, ref from);
+    private static bool IsReady(GroupMachine machine, uint eventId, EventOffset from) =>
+        from < machine.EventsFloor || machine.HasEvent(eventId, from);
 
-    private void Truncate(WatchList list, int kept)
+    private void Remove(WatchList list, int from, int to)
     {
-        Count -= list.Watches.Count - kept;
-        list.Watches.RemoveRange(kept, list.Watches.Count - kept);
+        Count -= to - from;
+        list.Watches.RemoveRange(from, to - from);
     }
 
     private sealed class WatchList
     {
         public List<(NodeRequest Call, long UntilMs)> Watches { get; } = [];
 
-        /// <summary>None of the watches has an event before this offset; null if that isn't known.</summary>
-        public EventOffset? CheckedTo { get; set; }
+        /// <summary>So many of the first watches have no event before <see cref="CheckedTo"/>. One lookup checks all of these.</summary>
+        public int Checked { get; set; }
 
-        /// <summary>Moves a watch past the events of other types, which the machine may drop while the watch waits.</summary>
-        public NodeRequest Advance(NodeRequest call)
+        public EventOffset CheckedTo { get; set; }
+
+        /// <summary>Moves a checked watch past the events of other types, which the machine may drop while the watch waits.</summary>
+        public NodeRequest Advance(int at)
         {
-            if (CheckedTo is { } checkedTo && checkedTo > call.WatchedTo)
-                call.WatchedTo = checkedTo;
+            NodeRequest call = Watches[at].Call;
+            if (at < Checked && CheckedTo > call.WatchedTo)
+                call.WatchedTo = CheckedTo;
             return call;
         }
 
         public void ForgetCheck()
         {
-            for (int i = 0; CheckedTo is not null && i < Watches.Count; i++)
-                Advance(Watches[i].Call);
-            CheckedTo = null;
+            for (int at = 0; at < Checked; at++)
+                Advance(at);
+            Checked = 0;
         }
     }
 }

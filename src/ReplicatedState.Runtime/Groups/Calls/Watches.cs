@@ -1,4 +1,5 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Events;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.SystemGroup;
@@ -43,7 +44,7 @@ internal sealed class Watches(
             return true;
         }
 
-        return !watch.From.IsNow && TryAnswer(call, watch, out _);
+        return !watch.From.IsNow && TryAnswer(call, watch);
     }
 
     /// <summary>Takes an admitted watch that has no event yet, or whose machine is busy.</summary>
@@ -52,8 +53,8 @@ internal sealed class Watches(
         EventRequest watch = EventRequest.Read(call.Payload.Memory);
         if (watch.From.IsNow)
             reads.Add(call, ReadMode.Linearizable); // now is what a linearizable query would see
-        else if (!TryAnswer(call, watch, out bool isChecked))
-            pending.Add(call, watch, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2), isChecked);
+        else if (!TryAnswer(call, watch))
+            pending.Add(call, watch.EventId, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2));
     }
 
     /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent or busy.</summary>
@@ -90,11 +91,11 @@ internal sealed class Watches(
     }
 
     /// <summary>Neither the shard nor a stream's reader may wait for a busy machine.</summary>
-    private bool TryAnswer(NodeRequest call, in EventRequest watch, out bool isChecked)
+    private bool TryAnswer(NodeRequest call, in EventRequest watch)
     {
+        call.WatchedTo = watch.From.Offset;
         using MachineHold hold = machine.TryHold();
-        isChecked = !hold.IsBusy;
-        return isChecked && Answer(call, watch, evenWithNothing: false) is not null;
+        return !hold.IsBusy && Answer(call, watch, evenWithNothing: false) is not null;
     }
 
     private int? Answer(NodeRequest call, in EventRequest watch, bool evenWithNothing)
@@ -103,7 +104,12 @@ internal sealed class Watches(
         ReplyStatus status = machine.ReadEvents(
             watch, call.ReplySizeMax, body, out string? message, out EventPosition oldest, out ulong applied, out bool isEmpty);
         if (status == ReplyStatus.Ok && isEmpty && !evenWithNothing)
+        {
+            // The machine may drop the events of other types before the next look.
+            if (call.WatchedTo.Index <= applied)
+                call.WatchedTo = new EventOffset(applied + 1, 0);
             return null;
+        }
 
         // An empty reply follows a linearizable read, so every position that this group has given is reached.
         if (status == ReplyStatus.Ok && watch.From.Group != 0 && watch.From.Index > applied + 1)
