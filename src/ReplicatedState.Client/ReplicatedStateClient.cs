@@ -110,19 +110,23 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
     /// Starts a leader search when a node is silent. The replies of the other nodes show whether it is merely busy, or stalled or
     /// unreachable.
     /// </summary>
-    private void OnSilence(IRemoteEndpoint endpoint)
+    private void OnSilence(IRemoteEndpoint endpoint, Silence silence)
     {
-        MachineRoute[] routes = [.. _machines.Values.Select(static entry => entry.Route)];
+        // Only for machines that wait: each question wakes a group, and becomes an entry at its leader.
+        foreach ((MachineRoute route, _) in _machines.Values)
+        {
+            // A follower may be silent because a query is slow. If it doesn't even accept the connection, no call needs to wait.
+            if (silence.Machines.Contains(route.Machine)
+                && (silence.IsConnecting || route.Leader.Current == endpoint || route.Reader.Current == endpoint))
+                _ = SearchAsync(route, endpoint);
+        }
+    }
 
-        // A call may still wait at a node that other calls of its machine have left.
-        HashSet<string?> heldUp = endpoint.HeldUpMachines();
-        MachineRoute[] waiting = Array.FindAll(
-            routes, route => route.Leader.Current == endpoint || route.Reader.Current == endpoint || heldUp.Contains(route.Machine));
-
-        // A follower may be silent because a query is slow. If it doesn't even accept the connection, its readers needn't wait.
-        if (waiting.Length == 0 && endpoint.IsConnecting)
-            waiting = Array.FindAll(routes, route => route.ReadsAt(endpoint));
-        foreach (MachineRoute route in waiting)
-            _ = route.LeaderSearch.RunAsync(endpoint);
+    private async Task SearchAsync(MachineRoute waiting, IRemoteEndpoint silent)
+    {
+        if (await waiting.LeaderSearch.RunAsync(silent).ConfigureAwait(false) is not { } leader)
+            return;
+        foreach ((_, (MachineRoute route, _)) in _machines)
+            route.Avoid(silent, leader);
     }
 }

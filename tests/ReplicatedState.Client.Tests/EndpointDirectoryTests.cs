@@ -8,7 +8,7 @@ public sealed class EndpointDirectoryTests
     public async Task Members_reported_by_a_node_become_endpoints_and_replace_removed_ones_which_are_closed()
     {
         var nodes = new Nodes();
-        await using var directory = new EndpointDirectory(["seed:1"], nodes, static _ => { });
+        await using var directory = new EndpointDirectory(["seed:1"], nodes, static (_, _) => { });
         for (int i = 1; i <= 200; i++)
             nodes.First.Name($"n1:{i},n2:{i}");
 
@@ -23,7 +23,7 @@ public sealed class EndpointDirectoryTests
     public async Task A_search_asks_configured_nodes_and_members_but_no_former_members()
     {
         var nodes = new Nodes();
-        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static (_, _) => { });
         nodes.First.Name("b:1,c:1");
         nodes.First.Name("c:1,d:1,e:1");
 
@@ -34,7 +34,7 @@ public sealed class EndpointDirectoryTests
     public async Task A_node_without_a_result_adds_members_but_takes_none_away()
     {
         var nodes = new Nodes();
-        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static (_, _) => { });
         nodes.First.Name("b:1,c:1");
 
         nodes.First.Name("a:1,old:1", isConfirmed: false);
@@ -46,7 +46,7 @@ public sealed class EndpointDirectoryTests
     public async Task A_former_member_is_tried_at_once_if_there_is_no_other_node()
     {
         var nodes = new Nodes();
-        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static (_, _) => { });
         nodes.First.Name("a:1,b:1");
         nodes.First.Name("a:1");
 
@@ -58,7 +58,7 @@ public sealed class EndpointDirectoryTests
     {
         var nodes = new Nodes();
         var time = new FakeTimeProvider();
-        await using var directory = new EndpointDirectory(["a:1"], nodes, static _ => { });
+        await using var directory = new EndpointDirectory(["a:1"], nodes, static (_, _) => { });
         var preferred = new PreferredEndpoint(directory, time);
         nodes.First.Name("x:1,y:1");
         nodes.First.Name("b:1,c:1");
@@ -96,19 +96,15 @@ public sealed class EndpointDirectoryTests
 
         public TaskCompletionSource Disposed { get; } = new();
 
-        public Action? OnSilence { get; set; }
+        public Action<Silence>? OnSilence { get; set; }
 
         public Action<NamedMembers>? OnMembers { get; set; }
 
         public Action? OnMove { get; set; }
 
-        public bool IsConnecting => false;
-
         public bool IsDirect => true;
 
         public void Name(string members, bool isConfirmed = true) => OnMembers!(new NamedMembers(members, isConfirmed));
-
-        public HashSet<string?> HeldUpMachines() => [];
 
         public void EndCalls(string reason)
         {

@@ -82,7 +82,7 @@ public sealed class ThirdTransportTests : IAsyncLifetime, IStreamGuard
     private async Task<CallStream> OpenAsync()
     {
         using var dialler = new NodeDialler(_host.Address, _offering.Connections, NullLogger.Instance);
-        var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         await stream.OpenAsync(dialler, new ClientSecurityOptions(), default);
         return stream;
     }

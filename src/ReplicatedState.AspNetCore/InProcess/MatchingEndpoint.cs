@@ -13,7 +13,7 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     private readonly IRemoteEndpoint? _remote = endpoint as IRemoteEndpoint;
 
     /// <inheritdoc/>
-    public Action? OnSilence
+    public Action<Silence>? OnSilence
     {
         set => _remote?.OnSilence = value;
     }
@@ -31,9 +31,6 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     }
 
     /// <inheritdoc/>
-    public bool IsConnecting => _remote is { IsConnecting: true };
-
-    /// <inheritdoc/>
     public bool IsDirect => _remote is { IsDirect: true };
 
     /// <inheritdoc/>
@@ -44,9 +41,6 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
         self.WhyMisunderstood(request.Machine) is { } why
             ? ValueTask.FromResult(new EndpointReply { Delivery = Delivery.Answered, Status = ReplyStatus.MachineHalted, Message = why })
             : endpoint.SendAsync(request, cancellationToken);
-
-    /// <inheritdoc/>
-    public HashSet<string?> HeldUpMachines() => _remote?.HeldUpMachines() ?? [];
 
     /// <inheritdoc/>
     public void EndCalls(string reason) => _remote?.EndCalls(reason);

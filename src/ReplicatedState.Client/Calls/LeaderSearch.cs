@@ -19,20 +19,22 @@ internal sealed class LeaderSearch(
     private ulong _answeredTerm;
 
     /// <summary>Sends the waiting calls to another leader, if there is one. Only one such search runs at a time.</summary>
-    public async Task RunAsync(IRemoteEndpoint silent)
+    /// <returns>That leader; null if the calls stay.</returns>
+    public async Task<IClientEndpoint?> RunAsync(IRemoteEndpoint silent)
     {
         if (Interlocked.Exchange(ref _isUnderWay, 1) != 0)
-            return;
+            return null;
         try
         {
-            if (await FindAsync(silent).ConfigureAwait(false) is not { Address: var found } || !leader.TryFollow(found, silent))
-                return;
-            _found = found;
+            if (await FindAsync(silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found.Address, silent))
+                return null;
+            _found = found.Address;
             if (ReferenceEquals(reader.Current, silent))
-                reader.TryFollow(found, silent);
+                reader.TryFollow(found.Address, silent);
             foreach (PreferredEndpoint preferred in anyNode)
                 preferred.Leave(silent);
-            silent.EndCalls($"the node stopped answering, and {found} is the leader");
+            silent.EndCalls($"the node stopped answering, and {found.Address} is the leader");
+            return found;
         }
         finally
         {

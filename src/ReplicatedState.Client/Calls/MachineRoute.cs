@@ -95,8 +95,15 @@ internal sealed class MachineRoute
         _ => Nearest[2],
     };
 
-    /// <summary>Whether calls that any node may answer go to this one.</summary>
-    public bool ReadsAt(IClientEndpoint node) => Watched.Current == node || Array.Exists(Nearest, nearest => nearest.Current == node);
+    /// <summary>Takes later calls away from a silent node, to one that leads another group. That one names this group's leader.</summary>
+    public void Avoid(IClientEndpoint silent, IClientEndpoint answering)
+    {
+        foreach (PreferredEndpoint preferred in (PreferredEndpoint[])[Leader, Reader, Watched, .. Nearest])
+        {
+            if (preferred.Current == silent)
+                preferred.MoveTo(answering);
+        }
+    }
 
     /// <summary>
     /// Whether a node's own client asks that node first, although another one is preferred. A follower answers many queries with one

@@ -23,6 +23,10 @@ internal sealed partial class CallStream
     };
 
     private readonly List<ulong> _overdue = [];
+
+    /// <summary>The machines whose calls were given up during the silence. Calls with short deadlines then add up to a long one.</summary>
+    private readonly HashSet<string?> _missingReplies = [];
+
     private readonly ITimer _sweep;
     private long _silentAt;
     private long _sweepAt = long.MaxValue;
@@ -31,24 +35,20 @@ internal sealed partial class CallStream
     private int _abandoned;
     private ulong _lastAbandoned;
 
-    /// <summary>Whether a call was given up during the silence. Calls with short deadlines then add up to a long one.</summary>
-    private bool _missesReply;
-
     /// <summary>The lowest id that has got a result since the last sweep.</summary>
     private ulong _firstServed = ulong.MaxValue;
 
     /// <summary>Whether a call waits for what the node should do at once. On an open stream, a watch only waits for an event.</summary>
     private bool AwaitsReply => _pending.Count > (IsOpening ? 0 : _watches);
 
-    /// <inheritdoc cref="IRemoteEndpoint.HeldUpMachines"/>
-    public HashSet<string?> HeldUpMachines()
+    /// <summary>Whether another leader would help a call.</summary>
+    private bool IsHeldUp(PendingReply pending) => pending.Kind switch
     {
-        lock (_gate)
-            return IsOpening ? [.. _pending.Values.Where(CanMove).Select(static pending => pending.Machine)] : [];
-
-        // A search asks its own questions by closing sessions.
-        static bool CanMove(PendingReply pending) => pending.Kind is not (ClientCallKind.CloseSession or ClientCallKind.Page);
-    }
+        ClientCallKind.Page => false, // only this node has the result
+        ClientCallKind.Watch => IsOpening,
+        ClientCallKind.CloseSession => !IsOpening, // a search asks its questions this way, also at dead nodes
+        _ => true,
+    };
 
     private void SetDeadline(PendingReply pending, in ClientRequest request)
     {
@@ -59,7 +59,7 @@ internal sealed partial class CallStream
 
     private void Add(PendingReply pending)
     {
-        if (!AwaitsReply && !_missesReply)
+        if (!AwaitsReply && _missingReplies.Count == 0)
             RestartSilence();
         _pending.Add(pending.Id, pending);
         if (pending.Kind == ClientCallKind.Watch)
@@ -135,7 +135,8 @@ internal sealed partial class CallStream
     {
         bool wasSent = WasSent(pending);
         _lastAbandoned = Math.Max(_lastAbandoned, pending.Id);
-        _missesReply |= (wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch;
+        if ((wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch && IsHeldUp(pending))
+            _missingReplies.Add(pending.Machine);
 
         // A search passes all waiting calls, so it is made only after a share of them has ended.
         if (wasSent || ++_abandoned <= _pending.Count / 4)
@@ -155,7 +156,14 @@ internal sealed partial class CallStream
     }
 
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
-    private void RestartSilence() => (_silentAt, _missesReply) = (After(SilenceThreshold), false);
+    private void RestartSilence()
+    {
+        _silentAt = After(SilenceThreshold);
+        _missingReplies.Clear();
+    }
+
+    private Silence DescribeSilence() =>
+        new([.. _missingReplies, .. _pending.Values.Where(IsHeldUp).Select(static pending => pending.Machine)], IsOpening);
 
     private long After(TimeSpan time) => _time.GetTimestamp() + TicksOf(time);
 
@@ -163,7 +171,8 @@ internal sealed partial class CallStream
 
     private void Sweep()
     {
-        bool isSilent, isUnused;
+        Silence? silence = null;
+        bool isUnused;
         lock (_gate)
         {
             long now = _time.GetTimestamp();
@@ -188,17 +197,16 @@ internal sealed partial class CallStream
 
             _overdue.Clear();
             _firstServed = ulong.MaxValue;
-            isSilent = (AwaitsReply || _missesReply) && now >= _silentAt;
-            if (isSilent)
-                _silentAt = After(SilenceRepeat);
+            if ((AwaitsReply || _missingReplies.Count > 0) && now >= _silentAt)
+                (silence, _silentAt) = (DescribeSilence(), After(SilenceRepeat));
             (_sweepsSoon, _sweepAt) = (false, long.MaxValue);
             if (_pending.Count > 0)
                 PlanSweep(firstDeadline);
             isUnused = _retired && _pending.Count == 0;
         }
 
-        if (isSilent)
-            _onSilence();
+        if (silence is not null)
+            _onSilence(silence.Value);
 
         // The node ends a retired stream after its last reply, which a machine that hangs never gives.
         if (isUnused)

@@ -22,7 +22,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly TimeProvider _time;
     private readonly int _resultSizeMax;
-    private readonly Action _onSilence;
+    private readonly Action<Silence> _onSilence;
     private readonly Action<NamedMembers>? _onMembers;
     private IDialledStream? _call;
     private ulong _lastId;
@@ -39,7 +39,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
     /// <param name="onMembers">See <see cref="IRemoteEndpoint.OnMembers"/>.</param>
     /// <param name="onSilence">Called repeatedly while calls wait and the node has sent no data for 1 s.</param>
-    public CallStream(TimeProvider time, int resultSizeMax, Action onSilence, Action<NamedMembers>? onMembers = null)
+    public CallStream(TimeProvider time, int resultSizeMax, Action<Silence> onSilence, Action<NamedMembers>? onMembers = null)
     {
         _time = time;
         _onSilence = onSilence;
@@ -134,7 +134,11 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     {
         // Under the lock of End, so that either it sees the stream, or this method sees the end.
         lock (_gate)
-            (_call, _missesReply) = (opened, false);
+        {
+            _call = opened;
+            _missingReplies.Clear();
+        }
+
         _isThroughGateway = opened.Headers.Get(ClientProtocol.GatewayHeader) is not null;
         _isToUnjoinedNode = Identity is { IsNone: true };
         if (IsClosed)

@@ -10,7 +10,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private const int EndpointsMax = 64;
     private readonly Lock _gate = new();
     private readonly IClientEndpointFactory _factory;
-    private readonly Action<IRemoteEndpoint> _onSilence;
+    private readonly Action<IRemoteEndpoint, Silence> _onSilence;
     private readonly int _configured;
     private volatile IClientEndpoint[] _endpoints;
 
@@ -22,7 +22,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private Task _removals = Task.CompletedTask;
     private int _moves;
 
-    public EndpointDirectory(IEnumerable<string> addresses, IClientEndpointFactory factory, Action<IRemoteEndpoint> onSilence)
+    public EndpointDirectory(IEnumerable<string> addresses, IClientEndpointFactory factory, Action<IRemoteEndpoint, Silence> onSilence)
     {
         _factory = factory;
         _onSilence = onSilence;
@@ -157,7 +157,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     {
         IClientEndpoint endpoint = _factory.Create(address);
         if (endpoint is IRemoteEndpoint remote)
-            (remote.OnSilence, remote.OnMembers, remote.OnMove) = (() => _onSilence(remote), Learn, OnMove);
+            (remote.OnSilence, remote.OnMembers, remote.OnMove) = (silence => _onSilence(remote, silence), Learn, OnMove);
         return endpoint;
     }
 

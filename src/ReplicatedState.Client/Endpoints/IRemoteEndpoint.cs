@@ -3,11 +3,8 @@ namespace ReplicatedState.Client;
 /// <summary>An endpoint in another process. It can become silent while calls wait, and it reports the members of the cluster.</summary>
 internal interface IRemoteEndpoint : IClientEndpoint
 {
-    /// <summary>
-    /// Called repeatedly while calls wait and the node has sent no data for 1 s. If another node can answer them, call
-    /// <see cref="EndCalls"/>.
-    /// </summary>
-    Action? OnSilence { set; }
+    /// <summary>Called repeatedly while the node is silent. If another node can answer its calls, call <see cref="EndCalls"/>.</summary>
+    Action<Silence>? OnSilence { set; }
 
     /// <summary>Called whenever the node reports a change of the cluster's members, and again at its next result.</summary>
     Action<NamedMembers>? OnMembers { set; }
@@ -15,14 +12,8 @@ internal interface IRemoteEndpoint : IClientEndpoint
     /// <summary>Called when the client moves to another cluster, before a call can reach it.</summary>
     Action? OnMove { set; }
 
-    /// <summary>Whether calls wait for a connection that the node hasn't accepted yet.</summary>
-    bool IsConnecting { get; }
-
     /// <summary>Whether a connection is open, to a node that answers for itself and forwards nothing.</summary>
     bool IsDirect { get; }
-
-    /// <summary>The machines whose calls wait for the node to accept the connection, and could go to another.</summary>
-    HashSet<string?> HeldUpMachines();
 
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>
     void EndCalls(string reason);

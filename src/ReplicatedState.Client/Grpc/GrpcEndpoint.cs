@@ -25,7 +25,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private readonly bool _isOfMember;
     private readonly ClientSecurityOptions _security;
     private readonly OpeningPolicy _opening;
-    private Action? _onSilence;
+    private Action<Silence>? _onSilence;
     private Action<NamedMembers>? _onMembers;
     private Action? _onMove;
     private readonly TimeSpan _connectionMaxAge;
@@ -65,7 +65,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     public string Address { get; }
 
     /// <inheritdoc/>
-    Action? IRemoteEndpoint.OnSilence
+    Action<Silence>? IRemoteEndpoint.OnSilence
     {
         set => _onSilence = value;
     }
@@ -81,9 +81,6 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     {
         set => _onMove = value;
     }
-
-    /// <inheritdoc/>
-    bool IRemoteEndpoint.IsConnecting => Volatile.Read(ref _stream) is { IsOpening: true };
 
     /// <inheritdoc/>
     bool IRemoteEndpoint.IsDirect => Volatile.Read(ref _stream) is { IsOpening: false, IsClosed: false, IsThroughGateway: false };
@@ -102,9 +99,6 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
 
     /// <inheritdoc/>
     public void Encourage() => _opening.Encourage();
-
-    /// <inheritdoc/>
-    HashSet<string?> IRemoteEndpoint.HeldUpMachines() => Volatile.Read(ref _stream)?.HeldUpMachines() ?? [];
 
     /// <inheritdoc/>
     void IRemoteEndpoint.EndCalls(string reason)
@@ -152,7 +146,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                     LeaveConnectionOf(_stream);
                 TimeSpan pause = _opening.NextPause(wasRefused: _stream is { IsRefused: true });
                 _dialledAt = _time.GetTimestamp();
-                _stream = new CallStream(_time, _resultSizeMax, () => _onSilence?.Invoke(), OnMembers)
+                _stream = new CallStream(_time, _resultSizeMax, silence => _onSilence?.Invoke(silence), OnMembers)
                 {
                     Address = Address,
                     IsOfMember = _isOfMember,

@@ -39,6 +39,26 @@ public sealed class LeaderSearchTests
     }
 
     [Fact]
+    public async Task Idle_machines_leave_the_silent_node_without_questions_of_their_own()
+    {
+        string leader = "a:1";
+        var cluster = new ScriptedCluster(sent => sent.Address == leader ? Reply.Ok() : Reply.NotLeader(leader));
+        await using var client = new TestClient(cluster);
+        await client.CommandAsync("x");
+        IStateMachineChannel idle = client.Client.Machine("idle");
+        (await idle.CommandAsync(TestClient.Request("x"), CancellationToken.None)).Dispose();
+        leader = "b:1";
+        cluster.Log.Clear();
+
+        cluster.ReportSilence("a:1");
+        (await idle.CommandAsync(TestClient.Request("y"), CancellationToken.None)).Dispose();
+
+        Assert.Equal(
+            [("b:1", ClientCallKind.CloseSession, "bank"), ("b:1", ClientCallKind.Command, "idle")],
+            cluster.Log.Select(static sent => (sent.Address, sent.Kind, sent.Machine)));
+    }
+
+    [Fact]
     public async Task A_nodes_own_client_asks_that_node_before_other_members_which_may_have_moved()
     {
         string leader = "a:1";

@@ -15,7 +15,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task A_write_error_of_the_HTTP_2_connection_ends_the_stream()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         stream.Attach(new BreakingStream());
         ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
         await stream.ServeAsync().WaitAsync(TimeSpan.FromSeconds(30));
@@ -28,7 +28,7 @@ public sealed class CallStreamTests
     [InlineData(StatusCode.PermissionDenied, ReplyStatus.AccessDenied)]
     public async Task A_refusal_that_a_write_notices_answers_sent_and_late_calls(StatusCode code, ReplyStatus status)
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         stream.Attach(new BreakingStream(new RpcException(new Status(code, "Not you."))));
         ValueTask<EndpointReply> sent = stream.SendAsync(default, CancellationToken.None);
 
@@ -43,7 +43,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task Nothing_is_written_to_a_node_that_has_announced_a_refusal()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         var refusing = new BreakingStream { IsBeingRefused = true };
         stream.Attach(refusing);
         ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
@@ -58,7 +58,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task A_refusal_after_the_node_has_accepted_the_stream_leaves_the_outcome_of_sent_calls_open()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         var ofProxy = new RpcException(new Status(StatusCode.Unauthenticated, "The token has expired."));
         stream.Attach(new BreakingStream(ofProxy) { Headers = ClientProtocol.Accept(1024) });
         ValueTask<EndpointReply> sent = stream.SendAsync(default, CancellationToken.None);
@@ -72,7 +72,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task Calls_queued_after_the_last_sent_message_are_reported_as_not_sent()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         stream.Attach(new BreakingStream());
         var large = new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[ClientProtocol.BatchSizeTarget] };
         ValueTask<EndpointReply> first = stream.SendAsync(large, CancellationToken.None);
@@ -87,7 +87,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task Cancelled_calls_dont_fill_the_queue_of_a_stream_that_sends_nothing()
     {
-        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1024, onSilence: static _ => { });
         var large = new ClientRequest { Kind = ClientCallKind.Query, Payload = new byte[1024 * 1024] };
         ValueTask<EndpointReply> first = stream.SendAsync(large, CancellationToken.None);
         for (int call = 0; call < 100; call++)
@@ -126,7 +126,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task A_write_that_lacks_memory_ends_the_stream()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         stream.Attach(new BreakingStream(new InsufficientMemoryException()));
         ValueTask<EndpointReply> reply = stream.SendAsync(default, CancellationToken.None);
 
@@ -138,7 +138,7 @@ public sealed class CallStreamTests
     [Fact]
     public async Task After_a_call_got_no_memory_the_next_one_is_accepted_and_counts_as_sent()
     {
-        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(TimeProvider.System, resultSizeMax: 1024, onSilence: static _ => { });
         using var huge = new HugePayload();
         var tooLarge = new ClientRequest { Kind = ClientCallKind.Command, Payload = huge.Memory };
         stream.Attach(new BreakingStream());
@@ -158,7 +158,7 @@ public sealed class CallStreamTests
     [InlineData(new[] { 40_000, 100 }, new[] { false, false })]
     public async Task A_large_result_that_arrives_in_pieces_is_copied_only_to_join_them(int[] sizes, bool[] staysInMessage)
     {
-        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1 << 20, onSilence: static () => { });
+        using var stream = new CallStream(new FakeTimeProvider(), resultSizeMax: 1 << 20, onSilence: static _ => { });
         byte[][] results = [.. sizes.Select(RandomNumberGenerator.GetBytes)];
         var replies = new List<Task<EndpointReply>>();
         var batch = new List<byte>();

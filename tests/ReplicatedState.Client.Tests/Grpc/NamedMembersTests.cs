@@ -16,7 +16,7 @@ public sealed class NamedMembersTests
     public void Only_a_result_that_would_have_named_a_change_confirms_the_members(ReplyStatus status, ulong index, int bytes, bool confirms)
     {
         List<bool> reports = [];
-        using var stream = new CallStream(new FakeTimeProvider(), 1 << 20, static () => { }, named => reports.Add(named.IsConfirmed));
+        using var stream = new CallStream(new FakeTimeProvider(), 1 << 20, static _ => { }, named => reports.Add(named.IsConfirmed));
 
         Receive(stream, ReplyStatus.NoLeader, index: 0, body: [], members: "a:1,b:1"u8);
         Receive(stream, status, index, new byte[bytes], members: []);

@@ -11,8 +11,10 @@ public sealed class SweepTests : IDisposable
     private readonly CountingTime _time = new();
     private readonly CallStream _stream;
     private int _silences;
+    private Silence _last;
 
-    public SweepTests() => _stream = new CallStream(_time, resultSizeMax: 1024, onSilence: () => _silences++);
+    public SweepTests() =>
+        _stream = new CallStream(_time, resultSizeMax: 1024, onSilence: silence => (_last, _silences) = (silence, _silences + 1));
 
     public void Dispose() => _stream.Dispose();
 
@@ -126,14 +128,35 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(1, _silences);
     }
 
+    [Theory]
+    [InlineData(false, new[] { "given up", "waits", "watches" })]
+    [InlineData(true, new[] { "asks", "waits" })]
+    public void A_silence_names_the_machines_that_another_leader_would_help(bool isOpen, string[] machines)
+    {
+        _ = Send(ClientCallKind.Query, timeoutMs: 300, machine: "given up");
+        _ = Send(ClientCallKind.CloseSession, timeoutMs: 300, machine: "has asked");
+        _ = Send(ClientCallKind.CloseSession, timeoutMs: 10_000, machine: "asks");
+        _ = Send(ClientCallKind.Command, timeoutMs: 10_000, machine: "waits");
+        _ = Send(ClientCallKind.Watch, timeoutMs: 10_000, machine: "watches");
+        _ = Send(ClientCallKind.Page, timeoutMs: 10_000);
+        Pass(500);
+        if (isOpen)
+            Open();
+
+        Pass(1_100);
+
+        Assert.Equal(machines, _last.Machines.Order(StringComparer.Ordinal));
+        Assert.Equal(!isOpen, _last.IsConnecting);
+    }
+
     private static async Task AssertOverdueAsync(Task<EndpointReply> call) =>
         Assert.Equal(Delivery.NotSent, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
 
     private void Open() => _stream.Attach(new BreakingStream());
 
-    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default)
+    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default, string? machine = null)
     {
-        var request = new ClientRequest { Kind = kind, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
+        var request = new ClientRequest { Kind = kind, Machine = machine, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
         ValueTask<EndpointReply> reply = _stream.SendAsync(request, cancellation);
         return reply.AsTask();
     }

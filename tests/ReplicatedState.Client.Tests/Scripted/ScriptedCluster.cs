@@ -6,7 +6,7 @@ namespace ReplicatedState.Client.Tests.Scripted;
 /// <summary>Nodes that answer by a script instead of over a network. Sessions are opened unless the script says otherwise.</summary>
 internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : IClientEndpointFactory
 {
-    private readonly ConcurrentDictionary<string, Action> _onSilence = [];
+    private readonly ConcurrentDictionary<string, Action<Silence>> _onSilence = [];
     private Action<NamedMembers>? _onMembers;
     private int _sessions;
 
@@ -38,8 +38,8 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>Tells the client the addresses of the members, separated by commas.</summary>
     public void NameMembers(string addresses) => _onMembers!(new NamedMembers(addresses, IsConfirmed: true));
 
-    /// <summary>Tells the client that calls wait at a node that sends nothing.</summary>
-    public void ReportSilence(string address) => _onSilence[address]();
+    /// <summary>Tells the client that calls of the machine "bank" wait at a node that sends nothing.</summary>
+    public void ReportSilence(string address) => _onSilence[address](new Silence(["bank"], IsConnecting: false));
 
     public IClientEndpoint Create(string address) => new Endpoint(this, address);
 
@@ -55,13 +55,11 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     {
         public string Address { get; } = address;
 
-        public Action? OnSilence { set => cluster._onSilence[Address] = value!; }
+        public Action<Silence>? OnSilence { set => cluster._onSilence[Address] = value!; }
 
         public Action<NamedMembers>? OnMembers { set => cluster._onMembers = value; }
 
         public Action? OnMove { set => cluster.Move = value!; }
-
-        public bool IsConnecting => false;
 
         public bool IsDirect => false;
 
@@ -80,8 +78,6 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
         }
 
         public void Encourage() => cluster.Encouraged.Enqueue(Address);
-
-        public HashSet<string?> HeldUpMachines() => [];
 
         public void EndCalls(string reason) => cluster.Ended.Enqueue(Address);
 

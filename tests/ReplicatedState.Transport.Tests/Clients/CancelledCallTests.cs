@@ -31,7 +31,7 @@ public sealed class CancelledCallTests
         await using NodeHost host = await NodeHost.StartAsync(_node);
         await using GrpcEndpoint endpoint = EndpointOf(host);
         int silences = 0;
-        ((IRemoteEndpoint)endpoint).OnSilence = () => silences++;
+        ((IRemoteEndpoint)endpoint).OnSilence = _ => silences++;
 
         foreach (int expected in new[] { 0, 0, 1 })
         {

@@ -24,7 +24,7 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
     {
         await using NodeHost host = await StartAsync(_node);
         using NodeDialler dialler = DiallerOf(host);
-        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
         (Task serving, Task<EndpointReply> reply) = await SendAsync(stream, dialler);
 
         if (timesOutFirst)
@@ -42,7 +42,7 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
     {
         await using NodeHost host = await StartAsync(_node);
         using NodeDialler dialler = DiallerOf(host);
-        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
         (_, Task<EndpointReply> reply) = await SendAsync(stream, dialler);
 
         stream.Retire();
@@ -58,7 +58,7 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
         await using NodeHost host = await StartAsync(_node);
         using NodeDialler dialler = DiallerOf(host);
         using IDialledStream opened = await dialler.OpenAsync(ClientProtocol.Call, [], greeting: null, default);
-        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static () => { });
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
         stream.Attach(opened);
         Task<EndpointReply> reply = stream.SendAsync(new ClientRequest { Kind = ClientCallKind.Query }, default).AsTask();
         stream.Retire();
