@@ -65,8 +65,8 @@ public sealed record CoreConfig
     public bool MayCampaign { get; init; } = true;
 
     /// <summary>
-    /// Whether a higher commit index is synced at once. Otherwise it is written with the next entry, term or vote, and a restarted node
-    /// applies the last entries of an idle group only when it has heard a leader.
+    /// Whether a higher commit index is synced at once, before its entries are applied. Otherwise it is written with the next entry, term
+    /// or vote, and a restarted node applies the last entries of an idle group again only when it has heard a leader.
     /// </summary>
     public bool StoresCommit { get; init; }
 

@@ -10,7 +10,7 @@ namespace ReplicatedState.Consensus;
 // - P6: A truncation and the entries that follow it are one operation. The durable index falls at once, before anything else is
 //   acknowledged.
 // - P7: An operation must be synced if it has a new term or vote, entries, a truncation or a snapshot, or exists to store the commit index.
-// - P8: A node applies only entries that are committed and durable on its own disk.
+// - P8: A node applies only entries that are committed and durable on its own disk. With StoresCommit, the commit index must be too.
 public sealed partial class RaftCore
 {
     /// <summary>A slow sync has dozens of operations waiting, and in time each would grow to hold the largest batch.</summary>
@@ -42,7 +42,7 @@ public sealed partial class RaftCore
     /// The last index that may be applied: committed, and durable on this node, so that a restart never finds the state ahead of the log
     /// (P8).
     /// </summary>
-    private ulong ApplyLimit => Math.Min(_commit, _durable.Index);
+    private ulong ApplyLimit => Math.Min(_config.StoresCommit ? _durableHardState.Commit : _commit, _durable.Index);
 
     /// <summary>Moves all effects since the last call into <paramref name="into"/>, which is cleared first.</summary>
     public void TakeEffects(Effects into)

@@ -5,6 +5,25 @@ namespace ReplicatedState.Consensus.Tests;
 /// <summary>A store writes the parts of an operation in order, hard state first, and a crash may leave any prefix of them.</summary>
 public sealed class TornOperationTests
 {
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Only_a_stored_commit_index_lets_a_restarted_node_apply_again_all_that_it_had_applied(bool storesCommit)
+    {
+        var cluster = new TestCluster(3, config => config with { StoresCommit = storesCommit });
+        TestNode leader = cluster.Elect(1);
+        leader.Propose("x");
+        leader.DiskIsSlow = true;
+        cluster.Settle();
+        while (!leader.Applied.Contains("x"))
+            leader.SyncOne();
+
+        leader.Crash();
+        leader.Pump();
+
+        Assert.Equal(storesCommit, leader.Applied.Contains("x"));
+    }
+
     [Fact]
     public void A_crash_between_hard_state_and_truncation_commits_no_entry_that_was_to_be_truncated()
     {

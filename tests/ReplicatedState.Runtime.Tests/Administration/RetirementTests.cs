@@ -47,7 +47,7 @@ public sealed class RetirementTests
         TestCluster cluster = TestCluster.Formed(3, machines: [First, Second]);
         Deploy(cluster, First);
         Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
-        cluster.RunFor(100);
+        cluster.RunUntil(() => cluster.Nodes.TrueForAll(static node => node.Group(Added) is null));
         cluster.Nodes.ForEach(static node => node.Kill());
 
         foreach (TestNode node in cluster.Nodes)

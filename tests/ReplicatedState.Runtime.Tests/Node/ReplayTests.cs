@@ -25,7 +25,6 @@ public sealed class ReplayTests
     public void A_node_that_restarts_alone_has_the_records_that_it_had_applied()
     {
         TestCluster cluster = TestCluster.Formed(3);
-        cluster.RunFor(100);
         cluster.Nodes.ForEach(static node => node.Kill());
 
         cluster.Nodes[0].Start();
