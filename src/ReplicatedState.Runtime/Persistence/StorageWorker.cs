@@ -238,8 +238,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
                 foreach (Entry entry in operation.Entries)
                     entry.Release();
                 Operations++;
-                return operation.MustSync
-                    && (_syncEntries || operation.Snapshot is not null || mail.Client is null || ChangesVote(mail.Group, operation));
+                return operation.MustSync && (_syncEntries || IsAlwaysSynced(mail, operation));
             case StorageMailKind.SetSnapshot:
                 _store.SetSnapshot(mail.Group, mail.Snapshot!);
                 return true;
@@ -248,6 +247,10 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
                 return false;
         }
     }
+
+    /// <summary>A node acts on the cluster's records for good: it writes its identity, and deletes the data of retired groups.</summary>
+    private bool IsAlwaysSynced(in StorageMail mail, Persist operation) =>
+        mail.Group == GroupId.System || operation.Snapshot is not null || mail.Client is null || ChangesVote(mail.Group, operation);
 
     /// <summary>
     /// Terms and votes are synced even if entries aren't (<c>storage.sync_writes</c>): a lost vote can elect two leaders.

@@ -1,7 +1,9 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Persistence;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -55,6 +57,28 @@ public sealed class GroupCommitTests
         cluster.RunUntil(() => call.IsComplete);
 
         Assert.Equal((syncs, flushes + 1), (node.Store.Syncs, node.Store.Flushes));
+    }
+
+    [Fact]
+    public void Without_syncs_of_commands_a_change_of_the_records_is_still_synced()
+    {
+        var cluster = new TestCluster(3);
+        foreach (TestNode node in cluster.Nodes)
+        {
+            node.Options = node.Options with { Storage = node.Options.Storage with { SyncWrites = false } };
+            node.Start();
+        }
+
+        cluster.RunUntil(() => cluster.IsSettled);
+        cluster.RunFor(1000);
+        TestNode leader = cluster.Leader;
+        long syncs = leader.Store.Syncs;
+        TestNode leaving = cluster.Nodes.First(node => node != leader && !node.Leads(SystemMachine.MachineName));
+
+        TestNode.Order removal = leader.Administer(AdministrationAction.RemoveMember, leaving.Name);
+        cluster.RunUntil(() => removal.Outcome is { Status: AdministrationStatus.Done });
+
+        Assert.InRange(leader.Store.Syncs, syncs + 1, long.MaxValue);
     }
 
     [Fact]
