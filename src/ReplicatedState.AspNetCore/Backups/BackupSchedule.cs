@@ -25,6 +25,10 @@ internal sealed partial class BackupSchedule(
 
     private readonly BackupSection _options = configuration.Options.Backup;
     private readonly IBackupTarget? _target = TargetOf(configuration.Options.Backup, registered);
+
+    /// <summary>This node's backups that weren't read back intact. The target may have refused to delete them.</summary>
+    private readonly HashSet<string> _unverified = [];
+
     private volatile BackupSummary? _newest;
     private volatile bool _isFailing;
     private BackupCatalog? _catalog;
@@ -123,7 +127,8 @@ internal sealed partial class BackupSchedule(
         List<ListedBackup> own =
             [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
         // A backup by a clock that was far ahead must not suspend the schedule.
-        BackupSummary? newest = own.LastOrDefault(backup => backup.Summary!.SavedAtMs < clock.WallMs + IntervalMs)?.Summary;
+        BackupSummary? newest = own.Where(backup => !_unverified.Contains(backup.Name))
+            .LastOrDefault(backup => backup.Summary!.SavedAtMs < clock.WallMs + IntervalMs)?.Summary;
         if (newest?.SavedAtMs > (_newest?.SavedAtMs ?? 0))
         {
             OnNewest(newest);
@@ -163,6 +168,7 @@ internal sealed partial class BackupSchedule(
             // A target that hangs ignores the token, and the log would grow until it answers.
             using CancellationTokenRegistration release = cancellationToken.Register(backup.ReleaseLog);
             (name, step) = (backup.Summary.FileName, $"writing {backup.Length} bytes");
+            _unverified.Add(name);
             await target.WriteAsync(name, file => backup.WriteToAsync(file, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
 
@@ -175,6 +181,7 @@ internal sealed partial class BackupSchedule(
             throw new InvalidSnapshotException(problem);
         }
 
+        _unverified.Clear(); // the others are older
         long tookMs = clock.MonotonicMs - beganMs;
         LogSaved(name, saved.Size, tookMs);
         return saved;

@@ -145,6 +145,21 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_damaged_backup_that_cannot_be_deleted_is_followed_by_another()
+    {
+        var target = new TroubledFolder(_folder) { SpoilsFirst = true };
+        await using WebApplication host = HostWith(target);
+        BackupSchedule schedule = host.Services.GetRequiredService<BackupSchedule>();
+        schedule.RepeatMs = 250;
+        await host.StartAsync();
+
+        await Eventually.HoldsAsync("a backup that counts", () => Task.FromResult(schedule.AgeMs is not null), static () => "");
+
+        Assert.Equal(2, Files().Length);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task The_pause_doubles_while_the_target_refuses_the_backups()
     {
         const int ClockStepMs = 20;
@@ -238,6 +253,9 @@ public sealed class BackupScheduleTests : IDisposable
 
         public string? Immutable { get; set; }
 
+        /// <summary>Whether the first file is damaged behind its summary, and can't be deleted.</summary>
+        public bool SpoilsFirst { get; init; }
+
         public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken) => _folder.ListAsync(cancellationToken);
 
         public async Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
@@ -245,6 +263,12 @@ public sealed class BackupScheduleTests : IDisposable
             IsWriting.TrySetResult();
             await (Mount?.Task ?? Task.CompletedTask);
             await _folder.WriteAsync(name, write, cancellationToken);
+            if (!SpoilsFirst || Immutable is not null)
+                return;
+            Immutable = name;
+            byte[] content = await File.ReadAllBytesAsync(Path.Combine(path, name), cancellationToken);
+            content[^100] ^= 1;
+            await File.WriteAllBytesAsync(Path.Combine(path, name), content, cancellationToken);
         }
 
         public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) =>
