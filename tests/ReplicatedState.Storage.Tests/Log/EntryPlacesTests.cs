@@ -60,7 +60,11 @@ public sealed class EntryPlacesTests
             expected.RemoveRange(0, compacted);
 
             Assert.Equal(expected, Enumerable.Range(0, places.Count).Select(at => places[at]));
-            Assert.All(Segments, segment => Assert.Equal(expected.FindIndex(place => place.Segment == segment), places.IndexIn(segment)));
+            foreach (int from in (int[])[0, random.Next(expected.Count), expected.Count])
+            {
+                Assert.All(Segments, segment => Assert.Equal(
+                    expected.FindIndex(from, place => place.Segment == segment), places.IndexIn(segment, from)));
+            }
         }
     }
 

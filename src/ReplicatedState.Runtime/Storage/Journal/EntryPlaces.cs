@@ -28,12 +28,12 @@ internal sealed class EntryPlaces
         Count -= count;
     }
 
-    /// <summary>Where the first position in a segment is; −1 if there is none.</summary>
-    public int IndexIn(JournalSegment? segment)
+    /// <summary>Where the first position in a segment is, from an index on; −1 if there is none.</summary>
+    public int IndexIn(JournalSegment? segment, int from)
     {
-        for (int block = 0; block < _blocks.Count; block++)
+        for ((int block, int start) = Math.DivRem(_first + from, BlockLength); block < _blocks.Count; block++, start = 0)
         {
-            if (_blocks[block].IndexIn(segment, from: block == 0 ? _first : 0) is >= 0 and var within)
+            if (_blocks[block].IndexIn(segment, start) is >= 0 and var within)
                 return (block * BlockLength) + within - _first;
         }
 

@@ -23,7 +23,7 @@ internal sealed class JournalGroup(GroupId id)
     public ulong LastIndex => Base.Index + (ulong)_places.Count;
 
     /// <summary>The first entry whose position isn't known; 0 if all are known.</summary>
-    public ulong FirstMissing => FirstIn(null);
+    public ulong FirstMissing => NextIn(null, after: Base.Index);
 
     public EntryPlace PlaceOf(ulong index) => _places[(int)(index - Base.Index - 1)];
 
@@ -71,8 +71,9 @@ internal sealed class JournalGroup(GroupId id)
         Snapshot = snapshot;
     }
 
-    /// <summary>The first entry that is stored in a segment; 0 if there is none.</summary>
-    public ulong FirstIn(JournalSegment? segment) => _places.IndexIn(segment) is var at && at < 0 ? 0 : Base.Index + 1 + (ulong)at;
+    /// <summary>The first entry after an index that is stored in a segment; 0 if there is none.</summary>
+    public ulong NextIn(JournalSegment? segment, ulong after) =>
+        _places.IndexIn(segment, from: (int)(after - Base.Index)) is var at && at < 0 ? 0 : Base.Index + 1 + (ulong)at;
 
     public void WriteCheckpoint(ArrayBufferWriter<byte> payload)
     {

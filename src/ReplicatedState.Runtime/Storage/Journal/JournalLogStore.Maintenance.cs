@@ -129,10 +129,10 @@ public sealed partial class JournalLogStore
         long moved = 0;
         foreach (JournalGroup log in _groups.Values)
         {
-            for (ulong index = log.FirstIn(oldest); index != 0 && log.Holds(index) && moved < movedMax; index++)
+            // Writes wait meanwhile, so the search ends as soon as it can: a log may have millions of later entries.
+            ulong index = log.Base.Index;
+            while (moved < movedMax && oldest.LiveBytes > 0 && (index = log.NextIn(oldest, after: index)) != 0)
             {
-                if (!ReferenceEquals(log.PlaceOf(index).Segment, oldest))
-                    continue;
                 Entry entry = ReadEntry(log, index);
                 ReadOnlySpan<byte> payload = entry.Payload.Span;
                 EntryPlace place = _writer.Append(
