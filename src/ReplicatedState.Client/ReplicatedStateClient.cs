@@ -115,16 +115,17 @@ public sealed class ReplicatedStateClient : IAsyncDisposable, IDisposable
         // Only for machines that wait: each question wakes a group, and becomes an entry at its leader.
         foreach ((MachineRoute route, _) in _machines.Values)
         {
-            // A follower may be silent because a query is slow. If it doesn't even accept the connection, no call needs to wait.
-            if (silence.Machines.Contains(route.Machine)
-                && (silence.IsConnecting || route.Leader.Current == endpoint || route.Reader.Current == endpoint))
-                _ = SearchAsync(route, endpoint);
+            // A command may still wait at a node that other calls of its machine have left.
+            if (silence.Stuck.Contains(route.Machine) || (silence.Waiting.Contains(route.Machine) && route.Prefers(endpoint)))
+                _ = SearchAsync(route, endpoint, silence.Stuck.Contains(route.Machine));
         }
     }
 
-    private async Task SearchAsync(MachineRoute waiting, IRemoteEndpoint silent)
+    private async Task SearchAsync(MachineRoute waiting, IRemoteEndpoint silent, bool isStuck)
     {
-        if (await waiting.LeaderSearch.RunAsync(silent).ConfigureAwait(false) is not { } leader)
+        // A slow query at a follower is no reason for other machines to leave it.
+        bool seemsLost = isStuck || waiting.Leader.Current == silent;
+        if (await waiting.LeaderSearch.RunAsync(silent).ConfigureAwait(false) is not { } leader || !seemsLost)
             return;
         foreach ((_, (MachineRoute route, _)) in _machines)
             route.Avoid(silent, leader);

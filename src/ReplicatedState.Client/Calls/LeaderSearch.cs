@@ -19,14 +19,15 @@ internal sealed class LeaderSearch(
     private ulong _answeredTerm;
 
     /// <summary>Sends the waiting calls to another leader, if there is one. Only one such search runs at a time.</summary>
-    /// <returns>That leader; null if the calls stay.</returns>
+    /// <returns>That leader, if it has confirmed that itself; otherwise null.</returns>
     public async Task<IClientEndpoint?> RunAsync(IRemoteEndpoint silent)
     {
         if (Interlocked.Exchange(ref _isUnderWay, 1) != 0)
             return null;
         try
         {
-            if (await FindAsync(silent).ConfigureAwait(false) is not { } found || !leader.TryFollow(found.Address, silent))
+            (IClientEndpoint? found, bool isConfirmed) = await FindAsync(silent).ConfigureAwait(false);
+            if (found is null || !leader.TryFollow(found.Address, silent))
                 return null;
             _found = found.Address;
             if (ReferenceEquals(reader.Current, silent))
@@ -34,7 +35,7 @@ internal sealed class LeaderSearch(
             foreach (PreferredEndpoint preferred in anyNode)
                 preferred.Leave(silent);
             silent.EndCalls($"the node stopped answering, and {found.Address} is the leader");
-            return found;
+            return isConfirmed ? found : null;
         }
         finally
         {
@@ -47,7 +48,7 @@ internal sealed class LeaderSearch(
     public async Task CheckSlowLeaderAsync()
     {
         IClientEndpoint slow = leader.Current;
-        if (await FindAsync(slow).ConfigureAwait(false) is not { Address: var found })
+        if (await FindAsync(slow).ConfigureAwait(false) is not ({ Address: var found }, _))
             leader.Leave(slow);
         else if (leader.TryFollow(found, slow))
             _found = found;
@@ -57,7 +58,7 @@ internal sealed class LeaderSearch(
     /// Returns a node that says that it leads. Otherwise the suspect if a node names it, or else a named node that doesn't deny it.
     /// </summary>
     /// <remarks>One node's word isn't enough: a removed member, or a learner that is cut off, names its last leader for ever.</remarks>
-    private async Task<IClientEndpoint?> FindAsync(IClientEndpoint suspect)
+    private async Task<(IClientEndpoint? Leader, bool IsConfirmed)> FindAsync(IClientEndpoint suspect)
     {
         Dictionary<IClientEndpoint, Answer> answers = [];
         IClientEndpoint? likeliest = null;
@@ -77,12 +78,12 @@ internal sealed class LeaderSearch(
             named.Encourage();
             Answer own = await AskOnceAsync(named).ConfigureAwait(false);
             if (own.Leader == named)
-                return named;
+                return (named, IsConfirmed: true);
             if (!own.Denies)
                 likeliest ??= named;
         }
 
-        return likeliest;
+        return (likeliest, IsConfirmed: false);
 
         async Task<Answer> AskOnceAsync(IClientEndpoint node) =>
             answers.TryGetValue(node, out Answer known) ? known : answers[node] = await AskAsync(node, suspect).ConfigureAwait(false);

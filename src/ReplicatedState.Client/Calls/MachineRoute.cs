@@ -95,14 +95,23 @@ internal sealed class MachineRoute
         _ => Nearest[2],
     };
 
+    /// <summary>Whether commands or linearizable queries go to a node.</summary>
+    public bool Prefers(IClientEndpoint node) => Leader.Current == node || Reader.Current == node;
+
     /// <summary>Takes later calls away from a silent node, to one that leads another group. That one names this group's leader.</summary>
     public void Avoid(IClientEndpoint silent, IClientEndpoint answering)
     {
-        foreach (PreferredEndpoint preferred in (PreferredEndpoint[])[Leader, Reader, Watched, .. Nearest])
+        if (!Prefers(silent))
+            return;
+        foreach (PreferredEndpoint preferred in (PreferredEndpoint[])[Leader, Reader])
         {
             if (preferred.Current == silent)
                 preferred.MoveTo(answering);
         }
+
+        // To the next node, so that the clients don't all read from the same one.
+        foreach (PreferredEndpoint preferred in (PreferredEndpoint[])[Watched, .. Nearest])
+            preferred.Leave(silent);
     }
 
     /// <summary>

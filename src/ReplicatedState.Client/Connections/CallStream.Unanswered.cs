@@ -162,8 +162,16 @@ internal sealed partial class CallStream
         _missingReplies.Clear();
     }
 
-    private Silence DescribeSilence() =>
-        new([.. _missingReplies, .. _pending.Values.Where(IsHeldUp).Select(static pending => pending.Machine)], IsOpening);
+    private Silence DescribeSilence()
+    {
+        HashSet<string?> waiting = [.. _missingReplies, .. MachinesOf(IsHeldUp)];
+        return new Silence(
+            waiting,
+            IsOpening ? waiting : [.. MachinesOf(static pending => pending.Kind is ClientCallKind.Command or ClientCallKind.OpenSession)]);
+
+        IEnumerable<string?> MachinesOf(Func<PendingReply, bool> counts) =>
+            _pending.Values.Where(counts).Select(static pending => pending.Machine);
+    }
 
     private long After(TimeSpan time) => _time.GetTimestamp() + TicksOf(time);
 

@@ -1,6 +1,6 @@
 namespace ReplicatedState.Client;
 
 /// <summary>A node has sent no data for 1 s, although calls wait for it.</summary>
-/// <param name="Machines">The machines whose calls wait, or were given up during the silence.</param>
-/// <param name="IsConnecting">Whether the node hasn't even accepted the connection.</param>
-internal readonly record struct Silence(HashSet<string?> Machines, bool IsConnecting);
+/// <param name="Waiting">The machines whose calls wait, or were given up during the silence.</param>
+/// <param name="Stuck">Those that wait for more than a slow query: for a command, or for the connection.</param>
+internal readonly record struct Silence(HashSet<string?> Waiting, HashSet<string?> Stuck);

@@ -58,6 +58,40 @@ public sealed class LeaderSearchTests
             cluster.Log.Select(static sent => (sent.Address, sent.Kind, sent.Machine)));
     }
 
+    /// <summary>Node a:1 leads the idle machine. Node c:1 leads the bank, whose query waits at a:1.</summary>
+    [Theory]
+    [InlineData("a:1", false)]
+    [InlineData("c:1", true)]
+    public async Task Idle_machines_stay_if_the_found_leader_does_not_answer_or_only_a_follower_is_slow(string knownLeader, bool answers)
+    {
+        var cluster = new ScriptedCluster(sent => sent.Kind != ClientCallKind.CloseSession ? Reply.Ok()
+            : sent.Address != "c:1" ? Reply.NotLeader("c:1")
+            : answers ? Reply.Ok() : Reply.NotSent());
+        await using var client = new TestClient(cluster, configure: null, "a:1", "b:1", "c:1");
+        IStateMachineChannel idle = client.Client.Machine("idle");
+        client.Client.LeaderAt(knownLeader, "bank");
+
+        cluster.ReportSilence("a:1");
+        (await idle.CommandAsync(TestClient.Request("x"), CancellationToken.None)).Dispose();
+
+        Assert.Equal(["a:1"], cluster.Ended);
+        Assert.Equal("a:1", cluster.Log.Last().Address);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Only_a_command_starts_a_search_at_a_node_that_later_calls_have_left(bool isCommand)
+    {
+        var cluster = new ScriptedCluster(static sent => sent.Address == "b:1" ? Reply.Ok() : Reply.NotLeader("b:1"));
+        await using var client = new TestClient(cluster);
+        await client.CommandAsync("x");
+
+        cluster.ReportSilence("a:1", isStuck: isCommand);
+
+        Assert.Equal(isCommand ? ["a:1"] : [], cluster.Ended);
+    }
+
     [Fact]
     public async Task A_nodes_own_client_asks_that_node_before_other_members_which_may_have_moved()
     {

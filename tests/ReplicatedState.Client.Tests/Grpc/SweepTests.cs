@@ -27,7 +27,7 @@ public sealed class SweepTests : IDisposable
     {
         using var caller = new CancellationTokenSource();
         _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
-        _ = Send(ClientCallKind.Query, timeoutMs: 10_000, caller.Token);
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000, cancellation: caller.Token);
         await caller.CancelAsync();
         Pass(900);
 
@@ -106,7 +106,7 @@ public sealed class SweepTests : IDisposable
     {
         Open();
         using var watcher = new CancellationTokenSource();
-        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000, watcher.Token);
+        _ = Send(ClientCallKind.Watch, timeoutMs: 50_000, cancellation: watcher.Token);
         await watcher.CancelAsync();
         _ = Send(ClientCallKind.Query, timeoutMs: 10_000);
 
@@ -121,7 +121,7 @@ public sealed class SweepTests : IDisposable
         for (int call = 0; call < 6; call++)
         {
             using var caller = new CancellationTokenSource(TimeSpan.FromMilliseconds(50), _time);
-            _ = Send(ClientCallKind.Query, timeoutMs: 10_000, caller.Token);
+            _ = Send(ClientCallKind.Query, timeoutMs: 10_000, cancellation: caller.Token);
             Pass(200);
         }
 
@@ -145,8 +145,8 @@ public sealed class SweepTests : IDisposable
 
         Pass(1_100);
 
-        Assert.Equal(machines, _last.Machines.Order(StringComparer.Ordinal));
-        Assert.Equal(!isOpen, _last.IsConnecting);
+        Assert.Equal(machines, _last.Waiting.Order(StringComparer.Ordinal));
+        Assert.Equal(isOpen ? ["waits"] : machines, _last.Stuck.Order(StringComparer.Ordinal));
     }
 
     private static async Task AssertOverdueAsync(Task<EndpointReply> call) =>
@@ -154,7 +154,7 @@ public sealed class SweepTests : IDisposable
 
     private void Open() => _stream.Attach(new BreakingStream());
 
-    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, CancellationToken cancellation = default, string? machine = null)
+    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, string? machine = null, CancellationToken cancellation = default)
     {
         var request = new ClientRequest { Kind = kind, Machine = machine, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
         ValueTask<EndpointReply> reply = _stream.SendAsync(request, cancellation);

@@ -39,7 +39,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     public void NameMembers(string addresses) => _onMembers!(new NamedMembers(addresses, IsConfirmed: true));
 
     /// <summary>Tells the client that calls of the machine "bank" wait at a node that sends nothing.</summary>
-    public void ReportSilence(string address) => _onSilence[address](new Silence(["bank"], IsConnecting: false));
+    public void ReportSilence(string address, bool isStuck = false) => _onSilence[address](new Silence(["bank"], isStuck ? ["bank"] : []));
 
     public IClientEndpoint Create(string address) => new Endpoint(this, address);
 
