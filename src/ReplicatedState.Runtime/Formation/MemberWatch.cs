@@ -123,8 +123,8 @@ internal sealed class MemberWatch(
         {
             if (peer.IsOfLaterEpoch)
                 return $"ClusterMismatch: the cluster was recovered by force on '{peer.Name}' at {peer.Address}, so node "
-                    + $"'{node.Options.Name}' takes no calls. If that recovery was a mistake, stop '{peer.Name}' and restart this node. "
-                    + "Otherwise empty this node's data directory, and add it again.";
+                    + $"'{node.Options.Name}' takes no calls. If that recovery was a mistake, stop all nodes of the newer epoch, which "
+                    + "loses their commands, and restart this node. Otherwise empty this node's data directory, and add it again.";
         }
 
         return null;

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Wire;
 
@@ -32,7 +33,7 @@ internal sealed class StatusReport(
 {
     private const string LostEntriesSentence =
         "Its disk holds less than it acknowledged: restored from a backup, or synced writes were lost. "
-        + "It takes part in nothing any more; wipe its data directory and readmit it.";
+        + $"It takes part in nothing any more. {Advice.ReplaceNode}";
 
     /// <summary>The status of this moment.</summary>
     /// <param name="stateHash">The hash of the state, if it was taken.</param>

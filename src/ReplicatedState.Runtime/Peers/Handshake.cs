@@ -117,8 +117,9 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
                     + $"this node '{node.Options.Name}' to {own}; both are labelled '{other.ClusterLabel}'.";
             if (identity.Epoch != other.Epoch)
                 return $"ClusterMismatch: the cluster was recovered by force; node '{other.Name}' is of epoch {other.Epoch}, this node "
-                    + $"'{node.Options.Name}' of epoch {identity.Epoch}. If that recovery was a mistake, stop the newer node and restart "
-                    + "the others. Otherwise empty the data directory of the older one, and add it again.";
+                    + $"'{node.Options.Name}' of epoch {identity.Epoch}. If that recovery was a mistake, stop all nodes of the newer "
+                    + "epoch, which loses their commands, and restart the others. Otherwise empty the data directory of the older one, "
+                    + "and add it again.";
 
             // Another survivor may have been recovered too. It has the same epoch and terms, so it would pass for a leader.
             if (IsRecovering)

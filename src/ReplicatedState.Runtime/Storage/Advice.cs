@@ -9,5 +9,6 @@ internal static class Advice
 
     public static string ForDamagedLog(string directory, string what) =>
         $"The log in {directory} is damaged in a part that was already durable: {what}. The node may have lost votes or entries that it "
-        + $"acknowledged, so it doesn't start. Put an older copy of the directory back only if the cluster has no other node. {ReplaceNode}";
+        + $"acknowledged, so it doesn't start. Put an older copy of the whole data directory back only if the cluster has no other node. "
+        + ReplaceNode;
 }
