@@ -50,7 +50,7 @@ internal sealed class QueryCall : PooledCall<QueryCall>
     public void Begin(RequestBuffer request, ReadConsistency consistency, SeenHistory seen)
     {
         Request = request;
-        WasSent = false;
+        WasSent = MayHaveExecuted = false;
         _ownSession = consistency == ReadConsistency.Session;
         _consistency = seen.Resolve(consistency);
         Seen = seen;
@@ -96,6 +96,7 @@ internal sealed class QueryCall : PooledCall<QueryCall>
                 Payload = Request!.Written,
                 Timeout = Environment.AttemptTimeout(remaining),
                 TimeoutInQueue = remaining,
+                MayBeSlow = MayHaveExecuted && Lifetime - remaining >= Silence.Threshold,
             },
             InPages && !cancellationToken.IsCancellationRequested ? CancellationToken.None : cancellationToken);
         return InPages ? RemoteResult.AwaitFirstPageAsync(Environment, endpoint, reply.AsTask(), cancellationToken) : reply;

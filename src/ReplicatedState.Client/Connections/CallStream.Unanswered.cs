@@ -8,7 +8,6 @@ internal sealed partial class CallStream
     private const string Overdue = "the node didn't answer in time";
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SweepIntervalMax = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan SilenceThreshold = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
     private static readonly Action<object?, CancellationToken> OnCancelled = static (state, token) =>
     {
@@ -158,16 +157,18 @@ internal sealed partial class CallStream
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
     private void RestartSilence()
     {
-        _silentAt = After(SilenceThreshold);
+        _silentAt = After(Silence.Threshold);
         _missingReplies.Clear();
     }
 
     private Silence DescribeSilence()
     {
         HashSet<string?> waiting = [.. _missingReplies, .. MachinesOf(IsHeldUp)];
-        return new Silence(
-            waiting,
-            IsOpening ? waiting : [.. MachinesOf(static pending => pending.Kind is ClientCallKind.Command or ClientCallKind.OpenSession)]);
+        HashSet<string?> stuck =
+            IsOpening ? waiting : [.. MachinesOf(static pending => pending.Kind is ClientCallKind.Command or ClientCallKind.OpenSession)];
+
+        // A slow query would silence one node after the other. If this node is really lost, the pings show that.
+        return new Silence(_pending.Values.Any(static pending => pending.MayBeSlow) ? stuck : waiting, stuck);
 
         IEnumerable<string?> MachinesOf(Func<PendingReply, bool> counts) =>
             _pending.Values.Where(counts).Select(static pending => pending.Machine);

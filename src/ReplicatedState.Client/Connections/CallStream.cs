@@ -239,6 +239,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         pending.Owner = this;
         pending.Kind = request.Kind;
         pending.Machine = request.Machine;
+        pending.MayBeSlow = request.MayBeSlow;
         SetDeadline(pending, request);
         reply = pending.Task;
         Add(pending);

@@ -59,6 +59,9 @@ public readonly struct ClientRequest
     /// <summary>How long the attempt may last while results of earlier calls keep arriving; zero for only <see cref="Timeout"/>.</summary>
     internal TimeSpan TimeoutInQueue { get; init; }
 
+    /// <summary>Queries: whether an earlier attempt was lost after a silence, which the query itself may have caused.</summary>
+    internal bool MayBeSlow { get; init; }
+
     /// <summary>The client's side of <see cref="Session"/>, which may be abandoned before the attempt has a stream.</summary>
     internal ClientSession? Owner { get; init; }
 

@@ -43,6 +43,9 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     /// <summary>For the endpoint: the machine of the call.</summary>
     internal string? Machine { get; set; }
 
+    /// <summary>For the endpoint: whether the call is a query that has silenced a node before.</summary>
+    internal bool MayBeSlow { get; set; }
+
     /// <summary>For the endpoint: by how much <see cref="Deadline"/> is renewed, and up to when.</summary>
     internal (long By, long Until) Renewal { get; set; }
 

@@ -92,6 +92,24 @@ public sealed class LeaderSearchTests
         Assert.Equal(isCommand ? ["a:1"] : [], cluster.Ended);
     }
 
+    [Theory]
+    [InlineData(true, 1_000, true)]
+    [InlineData(true, 900, false)]
+    [InlineData(false, 1_000, false)]
+    public async Task A_query_may_be_slow_only_if_a_node_had_it_for_a_whole_silence(bool wasSent, int afterMs, bool mayBeSlow)
+    {
+        var first = new TaskCompletionSource<EndpointReply>();
+        var cluster = new ScriptedCluster(sent => sent.Address == "a:1" ? first.Task : Task.FromResult(Reply.Ok()));
+        await using var client = new TestClient(cluster);
+        Task<string> query = client.QueryAsync("x");
+
+        client.Time.Advance(TimeSpan.FromMilliseconds(afterMs));
+        first.SetResult(wasSent ? Reply.Lost() : Reply.NotSent());
+        await query;
+
+        Assert.Equal([false, mayBeSlow], cluster.Log.Select(static sent => sent.MayBeSlow));
+    }
+
     [Fact]
     public async Task A_nodes_own_client_asks_that_node_before_other_members_which_may_have_moved()
     {

@@ -149,14 +149,30 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(isOpen ? ["waits"] : machines, _last.Stuck.Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public void A_query_that_may_be_slow_excuses_the_silence_towards_queries_but_not_towards_commands()
+    {
+        Open();
+        _ = Send(new ClientRequest { Kind = ClientCallKind.Query, Machine = "slow", MayBeSlow = true, Timeout = TimeSpan.FromSeconds(10) });
+        _ = Send(ClientCallKind.Query, timeoutMs: 10_000, machine: "reads");
+        _ = Send(ClientCallKind.Command, timeoutMs: 10_000, machine: "writes");
+
+        Pass(1_100);
+
+        Assert.Equal(["writes"], _last.Waiting);
+    }
+
     private static async Task AssertOverdueAsync(Task<EndpointReply> call) =>
         Assert.Equal(Delivery.NotSent, (await call.WaitAsync(TimeSpan.FromSeconds(30))).Delivery);
 
     private void Open() => _stream.Attach(new BreakingStream());
 
-    private Task<EndpointReply> Send(ClientCallKind kind, int timeoutMs, string? machine = null, CancellationToken cancellation = default)
+    private Task<EndpointReply> Send(
+        ClientCallKind kind, int timeoutMs, string? machine = null, CancellationToken cancellation = default) =>
+        Send(new ClientRequest { Kind = kind, Machine = machine, Timeout = TimeSpan.FromMilliseconds(timeoutMs) }, cancellation);
+
+    private Task<EndpointReply> Send(ClientRequest request, CancellationToken cancellation = default)
     {
-        var request = new ClientRequest { Kind = kind, Machine = machine, Timeout = TimeSpan.FromMilliseconds(timeoutMs) };
         ValueTask<EndpointReply> reply = _stream.SendAsync(request, cancellation);
         return reply.AsTask();
     }

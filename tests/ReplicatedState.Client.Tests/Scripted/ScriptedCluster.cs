@@ -70,6 +70,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
                 request.Consistency, Encoding.UTF8.GetString(request.Payload.Span), Encoding.UTF8.GetString(request.IdempotencyKey.Span))
             {
                 InPages = request.InPages,
+                MayBeSlow = request.MayBeSlow,
                 Cursor = request.Cursor,
                 Page = request.Page,
                 Owner = request.Owner,

@@ -16,6 +16,8 @@ internal sealed record Sent(
 {
     public bool InPages { get; init; }
 
+    public bool MayBeSlow { get; init; }
+
     public ulong Cursor { get; init; }
 
     public uint Page { get; init; }
