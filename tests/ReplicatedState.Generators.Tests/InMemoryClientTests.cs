@@ -172,9 +172,10 @@ public sealed class InMemoryClientTests
         for (int i = 0; i < 17; i++)
             await _client.AddAsync(lines, CancellationToken.None);
         TooFarBehindException error = await Assert.ThrowsAsync<TooFarBehindException>(async () =>
-            await Next(_client.WatchCountAsync(EventPosition.First).GetAsyncEnumerator()));
+            await Next(_client.WatchNoteAddedAsync(EventPosition.First).GetAsyncEnumerator()));
         Assert.Equal(17UL - 16, error.Oldest.Index);
         Assert.Equal("x", (await Next(_client.WatchNoteAddedAsync(error.Oldest).GetAsyncEnumerator())).Value.Line);
+        Assert.Equal(4_000, (await Next(_client.WatchCountAsync(EventPosition.First).GetAsyncEnumerator())).Value); // none was dropped
     }
 
     private static async Task<MachineEvent<TEvent>> Next<TEvent>(IAsyncEnumerator<MachineEvent<TEvent>> watch)

@@ -16,6 +16,10 @@ internal sealed partial class EventLog
     internal const int PageEventPartsCount = 4;
     private static readonly Ring<int> NoNumbers = new();
 
+    /// <summary>Whether an event of a type may have been dropped at an offset or after it.</summary>
+    public bool MayHaveDropped(uint id, EventOffset from) =>
+        from < (_types.TryGetValue(id, out TypeIndex? type) ? type.Floor : _restoredFloor);
+
     /// <summary>Whether there is an event of a type at an offset or after it.</summary>
     public bool Has(uint id, EventOffset from) =>
         NumbersOf(id) is { Count: > 0 } numbers && EventOf(numbers[numbers.Count - 1]).Offset >= from;
@@ -23,7 +27,7 @@ internal sealed partial class EventLog
     /// <summary>Writes a page of events of one type, starting at an offset.</summary>
     /// <param name="writer">Receives the page.</param>
     /// <param name="id">The id of the event's type.</param>
-    /// <param name="from">The first offset; not before <see cref="Floor"/>.</param>
+    /// <param name="from">The first offset; see <see cref="MayHaveDropped"/>.</param>
     /// <param name="applied">The index of the last entry that the machine has applied.</param>
     /// <param name="replySizeMax">The size in bytes that only a page with a single event may exceed.</param>
     public void WritePage(ref MessagePackWriter writer, uint id, EventOffset from, ulong applied, int replySizeMax = int.MaxValue)
@@ -56,7 +60,7 @@ internal sealed partial class EventLog
 
     private static EventOffset Max(EventOffset a, EventOffset b) => a > b ? a : b;
 
-    private Ring<int> NumbersOf(uint id) => _numbersByType.TryGetValue(id, out Ring<int>? numbers) ? numbers : NoNumbers;
+    private Ring<int> NumbersOf(uint id) => _types.TryGetValue(id, out TypeIndex? type) ? type.Numbers : NoNumbers;
 
     private ref LoggedEvent EventOf(int number) => ref _events[number - _oldestNumber];
 

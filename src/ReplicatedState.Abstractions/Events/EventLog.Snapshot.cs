@@ -40,7 +40,7 @@ internal sealed partial class EventLog
         Require(parts is >= HeaderCount and <= HeaderCount + CountMax, "their number exceeds the maximum");
         EventOffset floor = ReadOffset(ref reader);
         EventOffset end = ReadOffset(ref reader);
-        var log = new EventLog { Floor = floor };
+        var log = new EventLog { Floor = floor, _restoredFloor = floor };
         for (int i = HeaderCount; i < parts; i++)
         {
             Require(reader.ReadArrayHeader() == EventPartsCount, "an event doesn't have five parts");

@@ -29,10 +29,8 @@ internal sealed partial class EventLog
 
     private readonly List<(uint Id, int End)> _emitted = [];
     private readonly Ring<LoggedEvent> _events = new();
-
-    /// <summary>The numbers of each type's events, so that a watch of a rare type doesn't read the others. They may overflow.</summary>
-    private readonly Dictionary<uint, Ring<int>> _numbersByType = [];
-
+    private readonly Dictionary<uint, TypeIndex> _types = [];
+    private EventOffset _restoredFloor;
     private RequestBuffer? _bytesEmitted;
     private int _oldestNumber;
     private long _bytes;
@@ -102,9 +100,9 @@ internal sealed partial class EventLog
     {
         if (Count == CountMax)
             DropOldest();
-        if (!_numbersByType.TryGetValue(added.Id, out Ring<int>? numbers))
-            _numbersByType.Add(added.Id, numbers = new Ring<int>());
-        numbers.Add(_oldestNumber + Count);
+        if (!_types.TryGetValue(added.Id, out TypeIndex? type))
+            _types.Add(added.Id, type = new TypeIndex { Floor = _restoredFloor });
+        type.Numbers.Add(_oldestNumber + Count);
         _events.Add(added);
         _bytes += added.SizeBytes;
         End = added.Offset.Next;
@@ -115,9 +113,20 @@ internal sealed partial class EventLog
     private void DropOldest()
     {
         LoggedEvent oldest = _events.RemoveOldest();
-        _numbersByType[oldest.Id].RemoveOldest();
+        TypeIndex type = _types[oldest.Id];
+        type.Numbers.RemoveOldest();
         _oldestNumber++;
-        Floor = oldest.Offset.Next;
+        Floor = type.Floor = oldest.Offset.Next;
         _bytes -= oldest.SizeBytes;
+    }
+
+    /// <summary>Keeps the events of other types from slowing down or ending the watches of a rare one.</summary>
+    private sealed class TypeIndex
+    {
+        /// <summary>The running numbers of the type's kept events. They may overflow.</summary>
+        public Ring<int> Numbers { get; } = new();
+
+        /// <summary>The offset from which on all its events are kept. Snapshots lack it, so replicas may differ in it.</summary>
+        public EventOffset Floor { get; set; }
     }
 }

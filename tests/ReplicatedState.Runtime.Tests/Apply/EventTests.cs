@@ -227,6 +227,20 @@ public sealed class EventTests
     }
 
     [Fact]
+    public void A_restored_replica_takes_every_type_for_dropped_before_the_snapshots_oldest_event()
+    {
+        _replica.Apply(EntryKind.Version, VersionPayloadOf(2));
+        var from = new EventOffset(_replica.CallOnce(Tally.Emit("dropped"))!.Index, 0);
+        for (int i = 0; i < 17; i++)
+            _replica.CallOnce(Tally.Emit("x", texts: 0, numbers: EventLog.EmittedCountMax));
+
+        Replica restored = _replica.Restored();
+
+        Assert.True(restored.Machine.MayHaveDroppedEvent(Tally.TextEvent, from));
+        Assert.False(restored.Machine.MayHaveDroppedEvent(Tally.TextEvent, restored.Machine.EventsFloor));
+    }
+
+    [Fact]
     public void A_damaged_list_of_events_is_refused_and_the_old_state_stays()
     {
         _replica.CallOnce(Tally.Emit("a", 3));

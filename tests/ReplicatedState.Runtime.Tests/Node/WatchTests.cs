@@ -243,6 +243,29 @@ public sealed class WatchTests
         Assert.Equal((texts, new EventOffset(cluster.Leader.Inspect().Applied + 1, 0)), (watch.Events.Found.Count, watch.Events.Next));
     }
 
+    [Theory]
+    [InlineData(0, ReplyStatus.TooFarBehind)]
+    [InlineData(1, ReplyStatus.Ok)]
+    public void A_watch_that_resumes_on_another_node_is_too_far_behind_only_if_its_own_type_was_dropped(ulong after, ReplyStatus status)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        EventPosition from = Position(cluster, Emit(cluster, "dropped") + after);
+        for (int i = 0; i < 17; i++)
+        {
+            TestCall others = cluster.Leader.Command(Tally.Emit("x", texts: 0, numbers: EventLog.EmittedCountMax));
+            cluster.RunUntil(() => others.IsComplete);
+        }
+
+        Emit(cluster, "kept");
+        cluster.RunFor(200);
+
+        TestCall watch = cluster.Nodes.First(static node => !node.Leads()).Watch(Tally.TextEvent, from);
+
+        Assert.Equal(status, watch.Status);
+        if (status == ReplyStatus.Ok)
+            Assert.Equal(["kept0"], watch.Events.Texts);
+    }
+
     [Fact]
     public void A_watch_from_before_the_oldest_event_gets_the_first_kept_position()
     {

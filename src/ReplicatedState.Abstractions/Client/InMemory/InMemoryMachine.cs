@@ -158,15 +158,13 @@ public sealed class InMemoryMachine
             Task emitted;
             lock (_gate)
             {
-                if (from < _effects.Events.Floor && !request.From.IsNow)
+                if (!request.From.IsNow && _effects.Events.MayHaveDropped(request.EventId, from))
                     throw new TooFarBehindException(
                         new EventPosition(Group, 0, _effects.Events.Floor), "The machine no longer keeps the events that were asked for.");
                 if (request.From.IsNow)
                     from = new EventOffset(_index + 1, 0);
                 if (request.From.IsNow || _effects.Events.Has(request.EventId, from))
                     return Page(request.EventId, from);
-                if (from < _effects.Events.End)
-                    from = _effects.Events.End; // the events of other types may be dropped
                 emitted = _emitted.Task;
             }
 

@@ -154,7 +154,7 @@ internal sealed partial class GroupMachineSlot
             }
 
             EventOffset from = watch.From.IsNow ? new EventOffset(applied + 1, 0) : watch.From.Offset;
-            if (from < machine.EventsFloor)
+            if (machine.MayHaveDroppedEvent(watch.EventId, from))
             {
                 oldest = new EventPosition(0, 0, machine.EventsFloor);
                 message = $"The machine keeps its events from {oldest.Index}.{oldest.Ordinal} on, "

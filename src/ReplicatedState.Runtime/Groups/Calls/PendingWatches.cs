@@ -103,7 +103,7 @@ internal sealed class PendingWatches(Completions completions)
     }
 
     private static bool IsReady(GroupMachine machine, uint eventId, EventOffset from) =>
-        from < machine.EventsFloor || machine.HasEvent(eventId, from);
+        machine.MayHaveDroppedEvent(eventId, from) || machine.HasEvent(eventId, from);
 
     private void Remove(WatchList list, int from, int to)
     {
