@@ -41,12 +41,12 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
-    public async Task A_call_stays_at_last_with_a_busy_leader_that_has_two_addresses()
+    public async Task A_command_stays_at_last_with_a_busy_leader_that_has_two_addresses()
     {
         int searches = 0;
         var busy = new ScriptedNode((node, request) =>
         {
-            if (request.Kind == RequestKind.Query)
+            if (request.Kind != RequestKind.CloseSession)
             {
                 node.Kept.Enqueue(request);
                 return;
@@ -60,13 +60,36 @@ public abstract class SilentLeaderTests(bool isTcp) : EveryTransport(isTcp)
         await using NodeHost other = await StartAsync(busy);
         await using ReplicatedStateClient client = ClientOf(one.Address, other.Address);
         using var enough = new CancellationTokenSource();
-        Task call = client.Machine().QueryAsync(Call.Of("x"), default, enough.Token).AsTask();
+        Task call = client.Machine().CommandAsync(Call.Of("x"), enough.Token).AsTask();
 
         await Wait.UntilAsync(() => Volatile.Read(ref searches) >= 4, "four searches");
 
         Assert.InRange(busy.Kept.Count, 1, 2);
         await enough.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+    }
+
+    [Fact]
+    public async Task A_slow_query_stays_at_its_second_node()
+    {
+        var slow = new ScriptedNode(static (node, request) =>
+        {
+            if (request.Kind == RequestKind.Query)
+                node.Kept.Enqueue(request);
+            else // each node claims to lead, but not before one has the query
+                ScriptedNode.Answer(request, node.Kept.IsEmpty ? ReplyStatus.NoLeader : ReplyStatus.Ok);
+        });
+        await using NodeHost one = await StartAsync(slow);
+        await using NodeHost other = await StartAsync(slow);
+        await using ReplicatedStateClient client = ClientOf(one.Address, other.Address);
+        Task<ReplyBuffer> call = client.Machine().QueryAsync(Call.Of("x"), default, default).AsTask();
+        await Wait.UntilAsync(() => slow.Kept.Count == 2, "the second node has the query");
+
+        await Task.Delay(2 * Silence.Threshold);
+
+        Assert.Equal(2, slow.Kept.Count);
+        ScriptedNode.Answer(slow.Kept.Last());
+        (await call).Dispose();
     }
 
     [Fact]
