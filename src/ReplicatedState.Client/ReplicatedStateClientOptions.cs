@@ -124,7 +124,7 @@ public sealed class ReplicatedStateClientOptions
         IdleTimeout = Timeout.InfiniteTimeSpan,
         MaxAge = ConnectionMaxAge,
         KeepAlive = KeepAlive ? (KeepAliveInterval, KeepAliveTimeout) : null,
-        ReceivedBytesMax = MaxMessageSize + Wire.ClientProtocol.BatchSizeTarget,
+        ReceivedBytesMax = ConnectionSettings.WithOverhead(MaxMessageSize, Wire.ClientProtocol.BatchSizeTarget),
         LimitsUnsentBytes = true, // a cancelled call can be dropped only until the socket has it
         Time = TimeProvider,
     };

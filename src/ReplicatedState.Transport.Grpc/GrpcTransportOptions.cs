@@ -131,7 +131,7 @@ public sealed class GrpcTransportOptions
             IdleTimeout = IdleTimeout,
             MaxAge = Security?.ConnectionMaxAge ?? System.Threading.Timeout.InfiniteTimeSpan,
             KeepAlive = KeepAlive ? (KeepAliveInterval, KeepAliveTimeout) : null,
-            ReceivedBytesMax = MaxMessageSize + FramesMessage.OverheadMax,
+            ReceivedBytesMax = ConnectionSettings.WithOverhead(MaxMessageSize, FramesMessage.OverheadMax),
             Time = time,
         },
     };

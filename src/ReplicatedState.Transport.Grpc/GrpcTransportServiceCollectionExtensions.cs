@@ -1,6 +1,7 @@
 using Grpc.AspNetCore.Server;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Grpc;
@@ -32,12 +33,12 @@ public static class GrpcTransportServiceCollectionExtensions
         services.TryAddSingleton<ClientService>();
         services.AddOptions<GrpcServiceOptions<PeerService>>().Configure<IOptions<GrpcTransportOptions>>(static (grpc, transport) =>
         {
-            grpc.MaxReceiveMessageSize = transport.Value.MaxMessageSize + FramesMessage.OverheadMax;
+            grpc.MaxReceiveMessageSize = ConnectionSettings.WithOverhead(transport.Value.MaxMessageSize, FramesMessage.OverheadMax);
             grpc.MaxSendMessageSize = null;
         });
         services.AddOptions<GrpcServiceOptions<ClientService>>().Configure<IOptions<GrpcTransportOptions>>(static (grpc, transport) =>
         {
-            grpc.MaxReceiveMessageSize = transport.Value.MaxMessageSize + ClientRequestCodec.OverheadMax;
+            grpc.MaxReceiveMessageSize = ConnectionSettings.WithOverhead(transport.Value.MaxMessageSize, ClientRequestCodec.OverheadMax);
             grpc.MaxSendMessageSize = null;
         });
         return services;

@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -26,7 +27,7 @@ internal sealed class StreamRouter(NodeTransport transport, IRequestSink sink, I
             throw new RpcException(refusal);
         using IDisposable? revocation = guard?.Watch(stream.Request, stream.Dispose);
         int overhead = lane is null ? ClientRequestCodec.OverheadMax : FramesMessage.OverheadMax;
-        stream.ReceivedBytesMax = transport.Settings.MaxMessageSize + overhead;
+        stream.ReceivedBytesMax = ConnectionSettings.WithOverhead(transport.Settings.MaxMessageSize, overhead);
         await (lane is null ? _clients.ServeAsync(stream, cancellation) : _peers.ServeAsync(lane.Value, stream, cancellation))
             .ConfigureAwait(false);
     }

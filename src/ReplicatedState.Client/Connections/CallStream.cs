@@ -144,7 +144,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         if (IsClosed)
             _call.Dispose();
         if (ClientProtocol.AcceptedBy(_call.Headers) is { } size)
-            _messageSizeMax = size + ClientRequestCodec.OverheadMax;
+            _messageSizeMax = ConnectionSettings.WithOverhead(size, ClientRequestCodec.OverheadMax);
     }
 
     /// <summary>Sends calls and receives replies until the opened stream ends.</summary>

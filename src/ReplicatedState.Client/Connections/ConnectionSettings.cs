@@ -45,4 +45,7 @@ internal sealed record ConnectionSettings
 
     /// <summary>Polly refuses more, and timers refuse 50 days. A huge value is a common way to ask for no limit.</summary>
     public static TimeSpan AtMostADay(TimeSpan time) => new(Math.Min(time.Ticks, TimeSpan.TicksPerDay));
+
+    /// <summary>Adds a message's overhead without an overflow, because <see cref="int.MaxValue"/> asks for no limit.</summary>
+    public static int WithOverhead(int bytes, int overhead) => (int)Math.Min((long)bytes + overhead, Array.MaxLength);
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Transport;
 
@@ -47,7 +48,8 @@ internal sealed class LaneReceiver(Lane lane, ITransportReceiver receiver, PeerP
     {
         if (_sink is null)
             throw new WireFormatException("A greeting must not be compressed.");
-        using FrameInflater inflated = FrameInflater.Inflate(deflated, size, _frameSizeMax + FramesMessage.OverheadMax);
+        int sizeMax = ConnectionSettings.WithOverhead(_frameSizeMax, FramesMessage.OverheadMax);
+        using FrameInflater inflated = FrameInflater.Inflate(deflated, size, sizeMax);
         var reader = new FramesReader(inflated.Fields, _frameSizeMax);
         while (reader.TryRead(out ReadOnlySequence<byte> frame, out FramesField field))
         {

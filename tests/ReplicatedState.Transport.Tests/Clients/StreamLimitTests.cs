@@ -4,6 +4,7 @@ using Grpc.Net.Client;
 using ReplicatedState.Client;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tests.Hosts;
 using ClientRequest = ReplicatedState.Protocol.Client.V1.ClientRequest;
 using Status = ReplicatedState.Protocol.Client.V1.Status;
@@ -29,6 +30,24 @@ public abstract class StreamLimitTests(bool isTcp) : EveryTransport(isTcp)
         await Assert.ThrowsAsync<CommandReplyUnavailableException>(async () => await client.Machine().CommandAsync(Call.Of("x"), default));
         await Assert.ThrowsAsync<PayloadTooLargeException>(async () =>
             await client.Machine().QueryAsync(Call.Of("x"), ReadConsistency.Local, default));
+    }
+
+    [Theory]
+    [InlineData(100_000, int.MaxValue)]
+    [InlineData(int.MaxValue, 100_000)]
+    [InlineData(int.MaxValue, int.MaxValue)]
+    public async Task The_largest_number_as_a_message_size_means_no_limit(int ofNode, int ofClient)
+    {
+        await using NodeHost host = await StartAsync(
+            ScriptedNode.Echo(), options => options.MaxMessageSize = options.LaneQueueBytesMax = ofNode);
+        await using ReplicatedStateClient client = ClientOf(host, ofClient);
+        host.Transport.Start(new RecordingReceiver());
+        using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
+
+        using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of(new byte[50_000]), ReadConsistency.Local, default);
+
+        Assert.Equal(50_000, reply.Bytes.Length);
+        await host.LoggedAsync("is up", times: 3);
     }
 
     [Fact]
