@@ -44,8 +44,13 @@ internal static class EncryptedEndpoint
         });
         endpoint.Use(http =>
         {
-            plain = !isForPeers && security.RequiresTls ? RefuseAsync : http;
-            return http;
+            ConnectionDelegate opened = connection =>
+            {
+                connection.Features.GetRequiredFeature<ConnectionOpening>().Dispose();
+                return http(connection);
+            };
+            plain = !isForPeers && security.RequiresTls ? RefuseAsync : opened;
+            return opened;
         });
     }
 
@@ -75,6 +80,9 @@ internal static class EncryptedEndpoint
     private static async Task ServeAsync(
         ConnectionContext connection, ConnectionDelegate encrypted, ConnectionDelegate plain, TimeSpan age, bool isForPeers)
     {
+        IConnectionLifetimeNotificationFeature? lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
+        using var opening = new ConnectionOpening(connection, lifetime?.ConnectionClosedRequested ?? default);
+        connection.Features.Set(opening);
         if (await BeginsWithTlsAsync(connection.Transport.Input).ConfigureAwait(false) is not { } isTls)
             return;
 
@@ -85,7 +93,6 @@ internal static class EncryptedEndpoint
         using ITimer end = After(2 * age, () => connection.Abort(new ConnectionAbortedException("security.connection_max_age")));
 
         // Callers over HTTP don't renew by themselves. Kestrel closes their connections between two requests.
-        IConnectionLifetimeNotificationFeature? lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
         using ITimer? renewal = isForPeers ? null : After(age, () => lifetime?.RequestClose());
         await (isTls ? encrypted : plain)(connection).ConfigureAwait(false);
 
