@@ -22,6 +22,8 @@ internal sealed partial class DiscoveryLoops(
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
 
     private readonly ConcurrentDictionary<string, (string Reason, RecentReasons Logged)> _failures = new();
+    private readonly ProviderCalls _registrations = new();
+    private readonly ProviderCalls _lookUps = new();
     private volatile string[] _ignored = [];
 
     public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
@@ -29,11 +31,12 @@ internal sealed partial class DiscoveryLoops(
         ResiliencePipeline retries = Retries(failure => Failed(Registration, failure), stop);
         while (true)
         {
-            await retries.ExecuteAsync(limit => new ValueTask(provider.RegisterAsync(nodeId, address, limit).WaitAsync(limit)), stop)
-                .ConfigureAwait(false);
+            await retries.ExecuteAsync(limit => new ValueTask(_registrations.RunAsync(RegisterAsync, limit)), stop).ConfigureAwait(false);
             Succeeded(Registration);
             await Task.Delay(options.Ttl / 3, time, stop).ConfigureAwait(false);
         }
+
+        Task RegisterAsync(CancellationToken limit) => provider.RegisterAsync(nodeId, address, limit);
     }
 
     public async Task KeepListingAsync(CancellationToken stop)
@@ -62,7 +65,7 @@ internal sealed partial class DiscoveryLoops(
         using var limit = new CancellationTokenSource(timeout, time);
         try
         {
-            await provider.DeregisterAsync(nodeId, limit.Token).WaitAsync(limit.Token).ConfigureAwait(false);
+            await _registrations.RunAsync(token => provider.DeregisterAsync(nodeId, token), limit.Token).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
@@ -72,7 +75,7 @@ internal sealed partial class DiscoveryLoops(
 
     private async ValueTask<string[]> FindAsync(CancellationToken limit)
     {
-        IReadOnlyList<string> listed = await provider.FindAsync(limit).WaitAsync(limit).ConfigureAwait(false);
+        IReadOnlyList<string> listed = await _lookUps.RunAsync(provider.FindAsync, limit).ConfigureAwait(false);
         if (listed.Count > AddressesMax)
             throw new InvalidDataException($"it lists {listed.Count} addresses, more than {AddressesMax}: check discovery.service_name");
         ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(IsAddress);
@@ -102,7 +105,7 @@ internal sealed partial class DiscoveryLoops(
     {
         try
         {
-            bool watches = await provider.WaitForChangeAsync(due).WaitAsync(due).ConfigureAwait(false);
+            bool watches = await _lookUps.RunAsync(provider.WaitForChangeAsync, due).ConfigureAwait(false);
             Succeeded("watch");
             return watches;
         }

@@ -19,6 +19,7 @@ internal sealed class ProviderClient : IDisposable
     private readonly string _tokenHeader;
     private readonly Func<string> _token;
     private readonly HttpClient _http;
+    private readonly SemaphoreSlim _readingCertificates = new(1);
     private int _current;
 
     /// <param name="options">The servers and the certificates.</param>
@@ -164,7 +165,6 @@ internal sealed class ProviderClient : IDisposable
 
     private static string Quote(string text) => text[..Math.Min(text.Length, QuotedLengthMax)].ReplaceLineEndings(" ").Trim();
 
-    /// <summary>Reads the certificates for each connection, so that renewed ones are used, and a missing file only fails a call.</summary>
     private async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -174,8 +174,8 @@ internal sealed class ProviderClient : IDisposable
             var stream = new NetworkStream(socket, ownsSocket: true);
             if (context.InitialRequestMessage.RequestUri!.Scheme == Uri.UriSchemeHttp)
                 return stream;
-            var files = new CertificateFiles(_options.CertFile, _options.KeyFile, "", _options.CaFile);
-            var tls = new TlsConnector(new CertificateStore(files, TimeProvider.System), skipVerify: false, checksHost: true);
+            CertificateStore certificates = await ReadCertificatesAsync(cancellation).ConfigureAwait(false);
+            var tls = new TlsConnector(certificates, skipVerify: false, checksHost: true);
             string host = context.DnsEndPoint.Host;
             return (await tls.EncryptAsync(stream, host, isHttp2: false, cancellation).ConfigureAwait(false)).Connection;
         }
@@ -186,6 +186,24 @@ internal sealed class ProviderClient : IDisposable
                 throw;
             // These messages are written for connections between nodes.
             throw new IOException(failure.Message.Replace("security.", "discovery.").Replace("the node", "the server"), failure);
+        }
+    }
+
+    /// <summary>
+    /// Reads them for each connection, so that renewed ones are used, and a missing file only fails a call. One read runs at a time, so
+    /// that a hung mount holds one thread.
+    /// </summary>
+    private async Task<CertificateStore> ReadCertificatesAsync(CancellationToken cancellation)
+    {
+        await _readingCertificates.WaitAsync(cancellation).ConfigureAwait(false);
+        try
+        {
+            var files = new CertificateFiles(_options.CertFile, _options.KeyFile, "", _options.CaFile);
+            return new CertificateStore(files, TimeProvider.System);
+        }
+        finally
+        {
+            _readingCertificates.Release();
         }
     }
 }
