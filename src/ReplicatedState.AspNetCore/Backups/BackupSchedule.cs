@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Scheduling;
@@ -114,8 +115,7 @@ internal sealed partial class BackupSchedule(
     private async Task LookAsync(IBackupTarget target, CancellationToken cancellationToken)
     {
         long beganMs = clock.MonotonicMs;
-        if (node.Status is not { WaitReason: null, Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status
-            || status.Groups.Any(static group => group.Leader.IsNone))
+        if (node.Status is not { Identity.ClusterGuid: { } guid, Groups.Count: > 1 } status || !GetsWrites(status))
             return;
         _dueSinceMs ??= clock.MonotonicMs;
         bool hasTurn = clock.MonotonicMs >= _saveAtMs
@@ -146,6 +146,11 @@ internal sealed partial class BackupSchedule(
                 throw new IOException($"It is saved, but {leftOver}");
         }
     }
+
+    /// <summary>A restored node that has met an old member isn't ready, but it leads, and its own clients go on writing.</summary>
+    private static bool GetsWrites(NodeStatus status) => status.WaitReason is null
+        ? status.Groups.All(static group => !group.Leader.IsNone)
+        : !status.IsSuperseded && status.Groups.All(static group => group.Role == RaftRole.Leader);
 
     private bool IsDue()
     {

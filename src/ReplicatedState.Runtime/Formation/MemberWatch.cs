@@ -137,7 +137,9 @@ internal sealed class MemberWatch(
         if (view.State.Members.Count == 1 && book.MetForeigner is { } foreign && ShouldBeWith(foreign))
             return $"ClusterMismatch: node '{foreign.Name}' belongs to the cluster {foreign.Cluster}, this node '{node.Options.Name}' to "
                 + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'. "
-                + "The data directory of this node holds a cluster of its own.";
+                + (view.State.Removed.Contains(foreign.Node)
+                    ? "This node was restored from a backup of that cluster. Stop the old nodes; then restart this node, or add a member."
+                    : "The data directory of this node holds a cluster of its own.");
         string? refusal = null;
         foreach (Peer peer in peers.All)
         {

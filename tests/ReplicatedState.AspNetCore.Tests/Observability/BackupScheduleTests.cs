@@ -70,6 +70,28 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_node_that_has_met_another_cluster_and_still_takes_writes_goes_on_with_its_backups()
+    {
+        await using var trio = new ObservedTrio();
+        ObservedNode[] pair = trio.Nodes[..2];
+        Schedule(pair[0]);
+        foreach (ObservedNode node in pair)
+        {
+            await node.StartAsync();
+            await node.ReadyAsync();
+            node.Keys["peers"] = string.Join(',', pair.Select(static peer => $"{peer.Name}={peer.PeerAddress}"));
+        }
+
+        await SavesAsync(pair[0]);
+        await pair[0].StartAsync();
+        await pair[0].HoldsAsync("the mismatch", () => Task.FromResult(pair[0].Get<ReplicatedNode>().Status.WaitReason is not null));
+        await pair[0].Stock.PutAsync(1);
+        Pass(2, pair[0]);
+
+        await pair[0].HoldsAsync("a second backup", () => Task.FromResult(Files().Length == 2));
+    }
+
+    [Fact]
     public async Task A_node_whose_clock_is_far_ahead_deletes_no_earlier_state()
     {
         await using var trio = new ObservedTrio();

@@ -58,7 +58,7 @@ public sealed class BackupTests
         foreach (TestNode old in _cluster.Nodes.Where(node => node != first))
         {
             old.Start();
-            _cluster.RunUntil(() => old.Log.Count("ClusterMismatch") > 0);
+            _cluster.RunUntil(() => old.Log.Count("ClusterMismatch") > 0 && first.Log.Count("restored from a backup of that cluster") > 0);
             old.Kill();
             old.Wipe();
             old.Start();
