@@ -89,11 +89,13 @@ internal sealed class MembershipOrders(
     {
         if (member is null)
         {
-            return open.IsBegun
-                ? AdministrationOutcome.Done($"'{name}' has left.", cluster.MembershipIndex)
-                : Unknown(name);
+            string done = open.IsFound
+                ? $"'{name}' has left."
+                : $"The cluster has no member '{name}'. An earlier attempt of this request has removed it, or the name is wrong.";
+            return open.IsBegun ? AdministrationOutcome.Done(done, cluster.MembershipIndex) : Unknown(name);
         }
 
+        open.IsFound = true;
         if (member.Standing == MemberStanding.Leaving)
         {
             // The order is answered before the member's record is deleted. After that, no node has a stream to the member, which may be the

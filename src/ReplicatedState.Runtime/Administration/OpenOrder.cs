@@ -25,6 +25,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>Whether a change of the records was proposed for it here.</summary>
     public bool IsProposed { get; set; }
 
+    /// <summary>RemoveMember and RetireMachine: whether this node has found the name in the records.</summary>
+    public bool IsFound { get; set; }
+
     /// <summary>A change of members: the <c>MembershipIndex</c> of the records against which it was checked.</summary>
     public ulong CheckedAt { get; set; }
 

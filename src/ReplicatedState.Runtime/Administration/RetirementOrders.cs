@@ -20,11 +20,15 @@ internal sealed class RetirementOrders(ClusterView view, VersionOrders versions)
             return null;
         if (!cluster.Groups.ContainsKey(name))
         {
+            string done = open.IsFound
+                ? $"The machine '{name}' is retired."
+                : $"The cluster has no group '{name}'. An earlier attempt of this request has retired it, or the name is wrong.";
             return open.IsBegun
-                ? AdministrationOutcome.Done($"The machine '{name}' is retired.", status.Applied)
+                ? AdministrationOutcome.Done(done, status.Applied)
                 : AdministrationOutcome.Refuse(AdministrationRefusal.UnknownGroup, $"The cluster has no group '{name}'.");
         }
 
+        open.IsFound = true;
         if (status.BehaviorLevel < BehaviorLevels.Retirement)
             return Refuse(
                 $"Machines are retired from behaviour level {BehaviorLevels.Retirement} on, and level {status.BehaviorLevel} is in effect: "
