@@ -213,6 +213,17 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_long_pause_of_the_process_in_the_second_slow_query_keeps_queries_from_their_callers_for_only_a_minute()
+    {
+        var pace = new CallerPace();
+
+        pace.Count(beganUs: 0, tookUs: 1_000_000);
+        pace.Count(beganUs: 1_000_000, tookUs: 30_000_000);
+
+        Assert.Equal((false, true), (pace.Allows(90_000_000), pace.Allows(91_000_000)));
+    }
+
+    [Fact]
     public void A_cancelled_query_is_released_while_its_machine_is_still_busy()
     {
         TestCluster cluster = TestCluster.Formed(1);

@@ -11,6 +11,9 @@ internal sealed class CallerPace
     /// <summary>With this, slow queries take a hundredth of their callers' time.</summary>
     private const int PauseFactor = 100;
 
+    /// <summary>Pauses are limited, because the whole process may have stood still during a query.</summary>
+    private const long PauseUsMax = 60_000_000;
+
     private const long BriefPauseUsMax = 5_000_000;
 
     private long _pausedUntilUs;
@@ -26,10 +29,12 @@ internal sealed class CallerPace
         if (isSlow != (slowEndedUs > 0))
             Volatile.Write(ref _slowEndedUs, isSlow ? beganUs + tookUs : 0);
         else if (isSlow && beganUs >= slowEndedUs) // one pause of the process may have hit both
-            Volatile.Write(ref _pausedUntilUs, beganUs + (tookUs * PauseFactor));
+            Pause(beganUs, tookUs, PauseUsMax);
     }
 
-    /// <summary>Pauses after a single slow query. The pause is limited, because the whole process may have stood still.</summary>
-    public void PauseBriefly(long beganUs, long tookUs) =>
-        Volatile.Write(ref _pausedUntilUs, beganUs + tookUs + Math.Min(tookUs * PauseFactor, BriefPauseUsMax));
+    /// <summary>Pauses after a single slow query.</summary>
+    public void PauseBriefly(long beganUs, long tookUs) => Pause(beganUs, tookUs, BriefPauseUsMax);
+
+    private void Pause(long beganUs, long tookUs, long pauseUsMax) =>
+        Volatile.Write(ref _pausedUntilUs, beganUs + tookUs + Math.Min(tookUs * PauseFactor, pauseUsMax));
 }
