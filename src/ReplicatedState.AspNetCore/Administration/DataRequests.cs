@@ -19,13 +19,13 @@ internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicat
     {
         await AdministrationBody.ReadAsync(context).ConfigureAwait(false);
         TimeSpan timeout = context.Request.Timeout(ClusterChanges.SnapshotTimeout);
-        using Backup backup = await OpenBackupAsync(context, timeout).ConfigureAwait(false);
+
+        // A long snapshot, or a caller that doesn't read, would keep the host from stopping.
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
+        using Backup backup = await OpenBackupAsync(context, timeout, end.Token).ConfigureAwait(false);
         context.Response.ContentType = "application/octet-stream";
         context.Response.ContentLength = backup.Length;
         context.Response.Headers.CacheControl = "no-store";
-
-        // A caller that doesn't read would keep the log from being compacted, and the host from stopping.
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
         try
         {
             await backup.WriteToAsync(context.Response.Body, timeout, end.Token).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicat
     }
 
     /// <summary>Backups run unattended, so an election must not make one fail.</summary>
-    private async Task<Backup> OpenBackupAsync(HttpContext context, TimeSpan timeout)
+    private async Task<Backup> OpenBackupAsync(HttpContext context, TimeSpan timeout, CancellationToken end)
     {
         bool allowStale = context.Request.Flag("allow_stale", otherwise: false);
         bool withLog = context.Request.Flag("log", otherwise: false);
@@ -76,12 +76,16 @@ internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicat
             try
             {
                 return withLog
-                    ? await cluster.Within(timeout).OpenBackupWithLogAsync(allowStale, context.RequestAborted).ConfigureAwait(false)
-                    : await cluster.Within(timeout).OpenBackupAsync(allowStale, context.RequestAborted).ConfigureAwait(false);
+                    ? await cluster.Within(timeout).OpenBackupWithLogAsync(allowStale, end).ConfigureAwait(false)
+                    : await cluster.Within(timeout).OpenBackupAsync(allowStale, end).ConfigureAwait(false);
             }
             catch (NoLeaderException) when (TimeProvider.System.GetElapsedTime(start) < (timeout < ElectionWait ? timeout : ElectionWait))
             {
                 await Task.Delay(RetryInterval, TimeProvider.System, context.RequestAborted).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (lifetime.ApplicationStopping.IsCancellationRequested)
+            {
+                throw new NodeStoppedException("The node stops. Save the backup from another node.");
             }
         }
     }

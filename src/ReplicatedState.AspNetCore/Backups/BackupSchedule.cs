@@ -22,6 +22,7 @@ internal sealed partial class BackupSchedule(
     private const long LookMsMin = 250;
     private const long LookMsMax = 5000;
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PatienceMin = TimeSpan.FromMinutes(30);
 
     private readonly BackupSection _options = configuration.Options.Backup;
@@ -106,8 +107,10 @@ internal sealed partial class BackupSchedule(
 
         if (!look.IsCompleted)
             await attempt.CancelAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // At a shutdown too, so that the attempt can remove its partial file. The host's timeout limits that wait.
-        await look.ConfigureAwait(false);
+        await look.WaitAsync(stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // At a shutdown, the attempt may remove its partial file. A hung mount must not hold the stop.
+        await look.WaitAsync(CleanUpTimeout, TimeProvider.System, CancellationToken.None).ConfigureAwait(false);
     }
 
     private static TimeSpan Doubled(TimeSpan time) => TimeSpan.FromTicks(Math.Min(2 * time.Ticks, TimeSpan.TicksPerDay));

@@ -47,6 +47,10 @@ internal sealed class PeerServer(
 {
     private const int AirPlayPort = 7000;
     private const int StreamWindowBytes = 4 * 1024 * 1024;
+
+    /// <summary>The node has closed by then, so only its last replies are under way. A caller that stalls must not hold the stop.</summary>
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
+
     private readonly IRequestSink _sink = configuration.Options.AdvertiseClient.Length > 0 ? gateway : node;
     private WebApplication? _app;
 
@@ -107,6 +111,7 @@ internal sealed class PeerServer(
             TimeProvider.System,
             loggers.CreateLogger<SteadyPort>()));
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
+        builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = StopTimeout);
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
         builder.Services.AddSingleton(transport);
         builder.Services.AddSingleton(options);

@@ -30,7 +30,7 @@ internal sealed partial class NodeService(
     DiscoveryService discovery,
     LeaderWork leaderWork,
     IHostApplicationLifetime lifetime,
-    ILogger<NodeService> logger) : IHostedLifecycleService
+    ILogger<NodeService> logger) : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     /// <summary>A write that has waited longer is the reason why the node doesn't stop.</summary>
     private const long DiskWaitMsMax = 1000;
@@ -50,6 +50,7 @@ internal sealed partial class NodeService(
 
     private readonly Lock _gate = new();
     private Task? _stopping;
+    private bool _runsWithinStart;
 
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
@@ -69,7 +70,9 @@ internal sealed partial class NodeService(
         StorageSection storage = configuration.Options.Storage;
         await DataDirectoryWait.UntilFreeAsync(LocalDisk.ForThisSystem(), storage.Path, storage.LockTimeout, cancellationToken)
             .ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested(); // opening a large log takes long
         node.Start();
+        _runsWithinStart = true;
         reload.Start();
         await peers.StartAsync(cancellationToken).ConfigureAwait(false);
         LogStarted(
@@ -85,7 +88,11 @@ internal sealed partial class NodeService(
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        _runsWithinStart = false;
+        return Task.CompletedTask;
+    }
 
     /// <inheritdoc/>
     public Task StoppingAsync(CancellationToken cancellationToken)
@@ -120,6 +127,24 @@ internal sealed partial class NodeService(
         client.Client.EndRetries();
         await peers.StopAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>A host whose start fails or is cancelled stops no service. The node may lead by then, so it is stopped here.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        if (!Interlocked.Exchange(ref _runsWithinStart, false))
+            return;
+        (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
+        await StopAfterWorkAsync().WaitAsync(DrainDelay, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        async Task StopAfterWorkAsync()
+        {
+            await leaderWork.EndAsync().ConfigureAwait(false);
+            await StopNodeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     private async Task StopWithoutLeaderAsync(CancellationToken cancellationToken)
     {

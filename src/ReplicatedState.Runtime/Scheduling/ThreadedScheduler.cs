@@ -10,7 +10,7 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
     private readonly List<ActorThread> _threads = [];
     private bool _disposed;
 
-    /// <summary>How long <see cref="Dispose"/> waits for each thread. As a background thread, a hung one holds no process.</summary>
+    /// <summary>How long <see cref="Dispose"/> waits in all. As a background thread, a hung one holds no process.</summary>
     internal TimeSpan Patience { get; set; } = Timeout.InfiniteTimeSpan;
 
     /// <inheritdoc/>
@@ -60,8 +60,12 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
             threads = [.. _threads];
         }
 
+        long beganMs = clock.MonotonicMs;
         foreach (ActorThread thread in threads)
-            thread.Finish(Patience);
+        {
+            TimeSpan left = Patience - TimeSpan.FromMilliseconds(clock.MonotonicMs - beganMs);
+            thread.Finish(Patience == Timeout.InfiniteTimeSpan ? Patience : left > TimeSpan.Zero ? left : TimeSpan.Zero);
+        }
     }
 
     private ActorThread? Find(IActor actor) => _threads.FindLast(thread => ReferenceEquals(thread.Actor, actor));

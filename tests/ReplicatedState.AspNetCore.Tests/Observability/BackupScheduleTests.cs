@@ -242,28 +242,6 @@ public sealed class BackupScheduleTests : IDisposable
         return Files()[^1];
     }
 
-    /// <summary>Ignores the token, as a hung mount does.</summary>
-    private sealed class HangingTarget : IBackupTarget
-    {
-        private CancellationToken _token;
-
-        public TaskCompletionSource<IReadOnlyList<string>> Answer { get; } = new();
-
-        public bool IsCancelled => _token.IsCancellationRequested;
-
-        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
-        {
-            _token = cancellationToken;
-            return Answer.Task;
-        }
-
-        public Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken) => throw new IOException();
-
-        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => throw new IOException();
-
-        public Task DeleteAsync(string name, CancellationToken cancellationToken) => throw new IOException();
-    }
-
     private sealed class TroubledFolder(string path) : IBackupTarget
     {
         private readonly FolderBackupTarget _folder = new(path);

@@ -69,10 +69,11 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
         await _app.StartAsync();
     }
 
-    public async Task StopAsync()
+    public async Task StopAsync(bool onlyDisposes = false)
     {
         await using WebApplication? app = Interlocked.Exchange(ref _app, null);
-        await (app?.StopAsync() ?? Task.CompletedTask);
+        if (app is not null && !onlyDisposes)
+            await app.StopAsync();
     }
 
     /// <summary>Changes a key while the node runs.</summary>

@@ -1,0 +1,128 @@
+using System.IO.Pipelines;
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using ReplicatedState.AspNetCore.Tests.Observability;
+using ReplicatedState.Integration;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
+
+namespace ReplicatedState.AspNetCore.Tests.Endpoints;
+
+/// <summary>What may happen while a node stops. The hosts have no shutdown timeout, so a wait without a limit fails the test.</summary>
+public sealed class StopTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_leader_whose_application_does_not_finish_its_start_transfers_its_leadership(bool isCancelled)
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["election.enabled"] = "true");
+        ObservedNode restarted = trio.Nodes[0];
+        var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await restarted.StopAsync();
+        (restarted.Keys["election.priority"], restarted.Keys["election.priority_election"]) = ("100", "true");
+        restarted.AddServices = services => services.AddSingleton<IHostedService>(new WarmUp(start.Task));
+        Task starting = restarted.StartAsync();
+        ReplicatedNode node = restarted.Get<ReplicatedNode>();
+        await restarted.HoldsAsync("its leadership", () => Task.FromResult(restarted.Consensus.IsLeader));
+        int logged = restarted.Log.Messages.Count;
+
+        start.SetException(isCancelled ? new OperationCanceledException() : new IOException("The cache is unreachable."));
+        await Assert.ThrowsAnyAsync<Exception>(() => starting);
+        await restarted.StopAsync(onlyDisposes: true);
+
+        Assert.Equal(NodeState.Stopped, node.Status.State);
+        Assert.Contains(restarted.Log.Messages.Skip(logged), static line => line.Contains("this leader transfers leadership"));
+    }
+
+    [Fact]
+    public async Task A_backup_target_that_hangs_does_not_hold_the_stop()
+    {
+        var target = new HangingTarget();
+        await using ObservedNode node = Patient(services => services.AddSingleton<IBackupTarget>(target));
+        node.Keys["backup.interval"] = "1h";
+        await node.StartAsync();
+        await node.HoldsAsync("the listing", () => Task.FromResult(target.WasCalled));
+
+        await node.StopAsync().WaitAsync(Eventually.Patience);
+
+        Assert.True(target.IsCancelled);
+    }
+
+    [Fact]
+    public async Task A_backup_that_waits_for_its_snapshot_is_refused_when_the_host_stops()
+    {
+        await using ObservedNode node = Patient();
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        TaskCompletionSource isWriting = new(TaskCreationOptions.RunContinuationsAsynchronously), written = new();
+        node.Computer.OnSync = () =>
+        {
+            if (Thread.CurrentThread.Name != "snapshots")
+                return;
+            isWriting.TrySetResult();
+            written.Task.Wait();
+        };
+        using var http = new HttpClient();
+        try
+        {
+            Task<HttpResponseMessage> backup = http.PostAsync(new Uri($"http://{node.HttpAddress}/consensus/backup"), null);
+            await isWriting.Task.WaitAsync(Eventually.Patience);
+
+            node.Get<IHostApplicationLifetime>().StopApplication();
+
+            using HttpResponseMessage answer = await backup.WaitAsync(Eventually.Patience);
+            Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+            Assert.Contains("from another node", await answer.Content.ReadAsStringAsync());
+        }
+        finally
+        {
+            written.SetResult();
+        }
+    }
+
+    [Fact]
+    public async Task A_call_whose_message_never_ends_is_aborted_before_the_usual_timeout_of_a_host()
+    {
+        await using ObservedNode node = Patient();
+        await node.StartAsync();
+        using var http = new HttpClient { Timeout = Timeout.InfiniteTimeSpan };
+        Pipe unfinished = new(), whole = new();
+        await unfinished.Writer.WriteAsync(new byte[3]);
+        await whole.Writer.WriteAsync(new byte[5]);
+        await whole.Writer.CompleteAsync();
+        Task stalled = CheckHealthAsync(unfinished);
+        (await CheckHealthAsync(whole)).Dispose(); // behind the other one on the same connection
+
+        await node.StopAsync().WaitAsync(new HostOptions().ShutdownTimeout - TimeSpan.FromSeconds(1));
+
+        await unfinished.Writer.CompleteAsync();
+        Assert.True(await Record.ExceptionAsync(() => stalled) is HttpRequestException or OperationCanceledException);
+
+        Task<HttpResponseMessage> CheckHealthAsync(Pipe message) =>
+            http.SendAsync(new HttpRequestMessage(HttpMethod.Post, $"http://{node.PeerAddress}/grpc.health.v1.Health/Check")
+            {
+                Version = HttpVersion.Version20,
+                VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+                Content = new StreamContent(message.Reader.AsStream()) { Headers = { ContentType = new("application/grpc") } },
+            });
+    }
+
+    private static ObservedNode Patient(Action<IServiceCollection>? add = null) => new("n1")
+    {
+        AddServices = services =>
+        {
+            services.Configure<HostOptions>(static host => host.ShutdownTimeout = Timeout.InfiniteTimeSpan);
+            add?.Invoke(services);
+        },
+    };
+
+    private sealed class WarmUp(Task end) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => end;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
