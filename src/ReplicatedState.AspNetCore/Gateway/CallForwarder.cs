@@ -100,6 +100,10 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         // Every other status would promise that the command wasn't executed.
         { Delivery: Delivery.Lost } when kind == RequestKind.Command =>
             new NodeReply { Status = ReplyStatus.OutcomeUnknown, Message = $"The leader didn't answer this node: {reply.Message}" },
+
+        // The leader may still have the page, and clients ask for a page again only after this status.
+        { Delivery: Delivery.Lost } when kind == RequestKind.Page =>
+            new NodeReply { Status = ReplyStatus.Overloaded, Message = $"The node with the page didn't answer: {reply.Message}" },
         { Delivery: not Delivery.Answered } or { Status: ReplyStatus.NotLeader or ReplyStatus.NodeStopped } =>
             new NodeReply { Status = ReplyStatus.NoLeader, Message = $"This node couldn't pass the call to the leader: {reply.Message}" },
         _ => new NodeReply
