@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Core;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Wire;
@@ -15,6 +16,11 @@ internal static class RefusalStatus
     public const string LeaderNameTrailer = "consensus-leader-name";
     public const string LeaderAddressTrailer = "consensus-leader-address";
 
+    /// <summary>Java's client refuses more than 8 KiB of trailers, and the caller then learns nothing about its command.</summary>
+    private const int MessageBytesMax = 5 * 1024;
+
+    private const int CodeBytesMax = 1024;
+
     public static RpcException ToRpcException(in NodeReply reply)
     {
         ConsensusException error = Refusal.ToException(reply.Status, reply.Code, reply.Message, reply.LeaderName, reply.LeaderAddress);
@@ -22,12 +28,12 @@ internal static class RefusalStatus
 
         // A machine can choose any text as its code, so it's sent as binary: other text could make the header invalid.
         if (reply.Code is not null)
-            trailers.Add(RejectionTrailer, System.Text.Encoding.UTF8.GetBytes(reply.Code));
+            trailers.Add(RejectionTrailer, Encoding.UTF8.GetBytes(Shorten(reply.Code, CodeBytesMax)));
         if (reply.LeaderName is not null)
             trailers.Add(LeaderNameTrailer, reply.LeaderName);
         if (reply.LeaderAddress is not null)
             trailers.Add(LeaderAddressTrailer, reply.LeaderAddress);
-        return new RpcException(new Status(ToStatusCode(reply.Status), error.Message), trailers);
+        return new RpcException(new Status(ToStatusCode(reply.Status), Shorten(error.Message, MessageBytesMax)), trailers);
     }
 
     /// <summary>Another node may have room, so the status is the one after which gRPC clients try again.</summary>
@@ -67,4 +73,19 @@ internal static class RefusalStatus
         ReplyStatus.DeadlineExceeded => StatusCode.DeadlineExceeded,
         _ => StatusCode.Unknown,
     };
+
+    /// <summary>Counts the bytes as gRPC escapes them: three for each one outside printable ASCII, and for the percent sign.</summary>
+    private static string Shorten(string text, int bytesMax)
+    {
+        int length = 0;
+        foreach (Rune rune in text.EnumerateRunes())
+        {
+            bytesMax -= rune.Value is >= ' ' and <= '~' and not '%' ? 1 : 3 * rune.Utf8SequenceLength;
+            if (bytesMax < 0)
+                return text[..length] + "…";
+            length += rune.Utf16SequenceLength;
+        }
+
+        return text;
+    }
 }

@@ -66,6 +66,28 @@ public sealed class UnaryTests
         Assert.Equal("zu_wenig_€"u8.ToArray(), error.Trailers.GetValueBytes("consensus-rejection-bin"));
     }
 
+    [Theory]
+    [InlineData("x")]
+    [InlineData("%")]
+    [InlineData("残")]
+    [InlineData("😀")]
+    public async Task A_long_rejection_reaches_a_client_that_accepts_8_KiB_of_trailers(string letter)
+    {
+        string text = string.Concat(Enumerable.Repeat(letter, 20_000));
+        await using NodeHost host = await NodeHost.StartAsync(new ScriptedNode((_, request) =>
+        {
+            request.Payload.Release();
+            request.Complete(new NodeReply { Status = ReplyStatus.Rejected, Code = text, Message = text });
+        }));
+        using var handler = new SocketsHttpHandler { MaxResponseHeadersLength = 8 };
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}", new GrpcChannelOptions { HttpHandler = handler });
+
+        var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
+
+        Assert.Equal(StatusCode.Aborted, error.StatusCode);
+        Assert.EndsWith($"{letter}…", error.Status.Detail, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_node_with_too_many_clients_says_that_the_command_was_not_executed()
     {
