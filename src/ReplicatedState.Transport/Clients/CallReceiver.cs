@@ -74,7 +74,7 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
     {
         call.Replies = replies;
         call.ReplySizeMax = replySizeMax;
-        switch (replies.Admit(call.Kind == RequestKind.Watch))
+        switch (replies.Admit(call.Kind == RequestKind.Watch, call.Id))
         {
             case Admission.Submit or Admission.Refuse when (byte)call.Kind == ClientProtocol.CancelKind:
                 replies.Cancel(call.Cursor);

@@ -58,10 +58,12 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
 
     /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
     /// <param name="isWatch">Whether it is a watch, which mostly waits. It takes no command's place until <see cref="EndWatch"/>.</param>
-    public Admission Admit(bool isWatch = false)
+    /// <param name="id">The call's id. A cancellation that came too late for an earlier call with that id doesn't count for it.</param>
+    public Admission Admit(bool isWatch = false, ulong id = 0)
     {
         lock (_gate)
         {
+            _cancelled?.Remove(id);
             _unanswered++;
             if (isWatch)
                 _watches++;

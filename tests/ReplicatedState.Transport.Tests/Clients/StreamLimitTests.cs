@@ -98,6 +98,24 @@ public abstract class StreamLimitTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_cancellation_that_came_after_the_reply_does_not_count_for_the_next_call_with_that_id()
+    {
+        var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await StartAsync(node);
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+        using AsyncDuplexStreamingCall<RequestBatch, ReplyBatch> call = channel.CreateCallInvoker().AsyncDuplexStreamingCall(
+            WireCompatibilityTests.Method<RequestBatch, ReplyBatch>(MethodType.DuplexStreaming, "Call"), null, default);
+        var late = new ClientRequest { Id = 2, Kind = Kind.Cancel, Cursor = 1 };
+        await call.RequestStream.WriteAsync(new RequestBatch { Requests = { late } });
+
+        await call.RequestStream.WriteAsync(Batch(1));
+
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the call arrived");
+        Assert.False(node.Kept.Single().IsAbandoned);
+        ScriptedNode.Answer(node.Kept.Single());
+    }
+
+    [Fact]
     public async Task Calls_beyond_the_streams_limit_are_refused_as_overloaded_until_some_are_answered()
     {
         var node = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
