@@ -26,8 +26,8 @@ internal static class ReplyTooLarge
     {
         Status = kind == RequestKind.Command ? ReplyStatus.ReplyUnavailable : ReplyStatus.PayloadTooLarge,
         Message = (kind == RequestKind.Command ? "The command was executed. " : "")
-            + $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted (transport.max_message_size of the node, "
-            + "MaxMessageSize of the client).",
+            + $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted. That is the smaller of the client's "
+            + "MaxMessageSize and the transport.max_message_size of the node that answered, which may be another one than before.",
         Index = reply.Index,
         Term = reply.Term,
         Group = reply.Group,

@@ -153,7 +153,7 @@ internal sealed partial class LaneSender : IDisposable
             _frameSizeMax = welcome.FrameSizeMax;
             _queue.Open(_frameSizeMax ?? _options.MaxMessageSize);
             _isRefused = !_dialler.OnWelcome(_lane, welcome.Frame, proof);
-            return _isRefused ? throw new WireFormatException("This node refused the peer's answer to the greeting.") : stream;
+            return _isRefused ? throw new WireFormatException("One of the two nodes refused the other.") : stream;
         }
         catch
         {
