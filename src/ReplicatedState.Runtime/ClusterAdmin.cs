@@ -8,7 +8,10 @@ namespace ReplicatedState.Runtime.Administration;
 /// <summary>Administers a cluster through a node, with methods to await.</summary>
 public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
 {
-    /// <summary>How long a request may take before its caller is told that the outcome is unknown, in milliseconds; 1 or more.</summary>
+    /// <summary>
+    /// How long a request may take before its caller is told that the outcome is unknown, in milliseconds: 1 or more, or
+    /// <see cref="Timeout.Infinite"/>.
+    /// </summary>
     public int TimeoutMs { get; init; } = 30_000;
 
     /// <inheritdoc/>
@@ -196,7 +199,7 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
 
     private async ValueTask<AdministrationOutcome> AskAsync(AdministrationOrder order, CancellationToken cancellationToken)
     {
-        var request = new AwaitedRequest(order with { TimeoutMs = TimeoutMs });
+        var request = new AwaitedRequest(order with { TimeoutMs = TimeoutMs == Timeout.Infinite ? int.MaxValue : TimeoutMs });
         node.Administer(request);
         AdministrationOutcome outcome = await request.Outcome.WaitAsync(cancellationToken).ConfigureAwait(false);
         return outcome.Status switch

@@ -45,6 +45,17 @@ public sealed class InMemoryClientTests
     }
 
     [Fact]
+    public async Task The_longest_advance_fires_all_timers_and_leaves_a_usable_time()
+    {
+        await _client.RemindAsync(TimeSpan.FromDays(365), "late");
+
+        _client.Advance(TimeSpan.MaxValue);
+
+        Assert.Equal(["late"], await _client.SomeAsync(0));
+        Assert.Equal(9999, (await _client.StampAsync()).Now.Year);
+    }
+
+    [Fact]
     public async Task Only_a_timer_that_renews_itself_without_a_delay_stops_the_clock()
     {
         var client = new InMemoryMetronomeClient();

@@ -59,7 +59,7 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
         await using NodeHost host = await StartAsync(ScriptedNode.Echo(), options =>
         {
             options.Timeout = options.ConnectionTimeout = options.IdleTimeout = never;
-            options.KeepAliveInterval = options.KeepAliveTimeout = never;
+            options.KeepAliveInterval = options.KeepAliveTimeout = options.ReconnectDelay = options.ReconnectDelayMax = never;
         });
         host.Transport.Start(new RecordingReceiver());
         using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());

@@ -114,11 +114,11 @@ internal static class ConsensusOptionsValidator
         RequirePositive("raft.heartbeat_interval", raft.HeartbeatInterval, report);
         if (raft.HeartbeatInterval < TimeSpan.FromMilliseconds(2))
             report.Refuse($"raft.heartbeat_interval: {Duration.Format(raft.HeartbeatInterval)} is less than 2ms");
-        if (raft.ElectionTimeoutMin < raft.HeartbeatInterval * 2)
+        if (raft.ElectionTimeoutMin.Ticks < raft.HeartbeatInterval.Ticks * 2.0)
             report.Refuse(
                 $"raft.election_timeout_min: {Duration.Format(raft.ElectionTimeoutMin)} is less than twice the heartbeat_interval of "
                 + $"{Duration.Format(raft.HeartbeatInterval)}");
-        else if (raft.ElectionTimeoutMin < raft.HeartbeatInterval * 5)
+        else if (raft.ElectionTimeoutMin.Ticks < raft.HeartbeatInterval.Ticks * 5.0)
             report.Warn(
                 $"raft.election_timeout_min: {Duration.Format(raft.ElectionTimeoutMin)} is less than five times the heartbeat_interval of "
                 + $"{Duration.Format(raft.HeartbeatInterval)}: one lost message may cost an election");
@@ -126,7 +126,7 @@ internal static class ConsensusOptionsValidator
             report.Refuse(
                 $"raft.election_timeout_max: {Duration.Format(raft.ElectionTimeoutMax)} is less than election_timeout_min, "
                 + $"{Duration.Format(raft.ElectionTimeoutMin)}");
-        else if (raft.ElectionTimeoutMax < raft.ElectionTimeoutMin * 1.5)
+        else if (raft.ElectionTimeoutMax.Ticks < raft.ElectionTimeoutMin.Ticks * 1.5)
             report.Warn(
                 $"raft.election_timeout_max: {Duration.Format(raft.ElectionTimeoutMax)} leaves little room above election_timeout_min: "
                 + "nodes may campaign against each other");

@@ -8,6 +8,7 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// </summary>
 internal static class Duration
 {
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(3650);
     private static readonly SearchValues<char> NumberCharacters = SearchValues.Create("0123456789._");
 
     /// <summary>The units in lower case. In texts, their letter case is ignored, except for a single <c>M</c>.</summary>
@@ -61,7 +62,7 @@ internal static class Duration
             ticks += number * TicksOf(unit.TrimEnd().ToString(), text);
         }
 
-        if (ticks > TimeSpan.FromDays(3650).Ticks)
+        if (ticks > Longest.Ticks)
             throw new FormatException($"'{text}' is longer than ten years");
         return new TimeSpan((long)Math.Round(ticks));
     }
@@ -81,12 +82,12 @@ internal static class Duration
         return value.Seconds > 0 ? text + string.Create(CultureInfo.InvariantCulture, $"{value.Seconds}s") : text;
     }
 
-    /// <summary>.NET reads <c>24:00:00</c> as 24 days, which nobody means.</summary>
+    /// <summary>.NET reads <c>24:00:00</c> as 24 days, which nobody means. It writes "no limit" as 29 000 years.</summary>
     private static TimeSpan FromClock(TimeSpan clock, string text)
     {
         bool hasDays = text.Contains('.', StringComparison.Ordinal) || text.Count(':') == 3;
         return clock.Days == 0 || hasDays
-            ? clock
+            ? new TimeSpan(Math.Min(clock.Ticks, Longest.Ticks))
             : throw new FormatException($"'{text}' has more than 23 hours: write {clock.Days}h");
     }
 

@@ -22,6 +22,9 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
 {
     private static readonly TimeSpan StallLookInterval = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Timers refuse longer times, which mean "not in this leadership".</summary>
+    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(49);
+
     private readonly IConsensusService _consensus;
     private readonly ILogger _logger;
 
@@ -113,7 +116,8 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
                 LogFailed(failure, GetType().Name, term, RetryDelay.TotalSeconds);
             }
 
-            await Task.Delay(RetryDelay, TimeProvider.System, leadership).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan delay = RetryDelay > DelayMax ? Timeout.InfiniteTimeSpan : RetryDelay;
+            await Task.Delay(delay, TimeProvider.System, leadership).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Sessions;
 
 namespace ReplicatedState.Client.Calls;
@@ -142,9 +143,9 @@ internal sealed class MachineChannel(
             return call.PageOf(outcome.Reply);
 
         // A watch that has started retries at once. Where retries are off or limited, the call has not waited yet, so wait here.
+        TimeSpan delay = ConnectionSettings.AtMostADay(environment.Options.Resilience.RetryDelay);
         if (request.From.Group != 0)
-            await Task.Delay(
-                environment.Options.Resilience.RetryDelay, environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(delay, environment.Options.TimeProvider, cancellationToken).ConfigureAwait(false);
         throw error;
     }
 

@@ -1,3 +1,5 @@
+using ReplicatedState.Client.Connections;
+
 namespace ReplicatedState.Client.Calls;
 
 /// <summary>Decides when a call is retried: at once while another node can be asked, then after increasing delays.</summary>
@@ -51,7 +53,7 @@ internal struct RetrySchedule(ResilienceOptions options)
     {
         _hops = 0;
         double full = options.RetryDelay.TotalMilliseconds * Math.Pow(options.RetryBackoffFactor, _waits++);
-        double capped = Math.Min(full, options.MaxRetryDelay.TotalMilliseconds);
+        double capped = Math.Min(full, ConnectionSettings.AtMostADay(options.MaxRetryDelay).TotalMilliseconds);
         return TimeSpan.FromMilliseconds(capped * (0.5 + (options.Jitter() / 2)));
     }
 }

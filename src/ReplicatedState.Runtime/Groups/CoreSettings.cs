@@ -13,7 +13,7 @@ internal static class CoreSettings
     {
         RaftOptions raft = options.Raft;
         int tickMs = raft.TickMs;
-        int minTicks = (raft.ElectionTimeoutMinMs + tickMs - 1) / tickMs;
+        int minTicks = TicksIn(raft.ElectionTimeoutMinMs, tickMs);
         return new CoreConfig
         {
             Self = self,
@@ -32,7 +32,7 @@ internal static class CoreSettings
             MaxClockDriftPerMille = raft.MaxClockDriftPerMille,
             // A restarted node doesn't know which lease it promised before, so it waits for the longest possible one. This is rounded up,
             // plus two ticks: one for the first tick, which comes at once, and one for a tick that comes late.
-            AbstainTicks = raft.LeasePromiseMs == 0 ? 0 : ((raft.LeasePromiseMs + tickMs - 1) / tickMs) + 2,
+            AbstainTicks = raft.LeasePromiseMs == 0 ? 0 : TicksIn(raft.LeasePromiseMs, tickMs) + 2,
             AppendEntriesMax = raft.MaxAppendEntries,
             AppendBytesMax = Math.Min(256 * 1024, options.Transport.MaxMessageSize / 2),
             UncommittedBytesMax = raft.BacklogBytes,
@@ -43,4 +43,6 @@ internal static class CoreSettings
             InflightSmallMessagesMax = raft.DisablePipeline ? 1 : 512, // every turn of a round trip may send one
         };
     }
+
+    private static int TicksIn(long ms, int tickMs) => (int)((ms + tickMs - 1) / tickMs);
 }

@@ -135,7 +135,7 @@ public sealed record RaftOptions
     {
         NodeOptions.Require(HeartbeatIntervalMs >= 2, $"raft.heartbeat_interval is {HeartbeatIntervalMs} ms; it must be at least 2 ms");
         NodeOptions.Require(
-            ElectionTimeoutMinMs >= 2 * HeartbeatIntervalMs,
+            ElectionTimeoutMinMs >= 2L * HeartbeatIntervalMs,
             $"raft.election_timeout_min is {ElectionTimeoutMinMs} ms; it must be at least twice raft.heartbeat_interval "
             + $"({HeartbeatIntervalMs} ms)");
         NodeOptions.Require(

@@ -190,12 +190,11 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     {
         Handoff.Current?.Release(); // the shard mustn't learn of the last sync only after this one
         Volatile.Write(ref _writingSinceUs, _node.Clock.MonotonicUs);
-        long syncAtUs = _writingSinceUs + _batchDelayMaxUs;
         bool mustSync = false;
         int written = 0;
         do
             mustSync |= Write(waiting[written++]);
-        while (written < waiting.Length && _node.Clock.MonotonicUs < syncAtUs);
+        while (written < waiting.Length && _node.Clock.MonotonicUs - _writingSinceUs < _batchDelayMaxUs);
         ReadOnlySpan<StorageMail> batch = waiting[..written];
         if (mustSync)
         {

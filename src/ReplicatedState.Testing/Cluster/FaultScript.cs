@@ -26,7 +26,7 @@ public sealed class FaultScript
     /// <summary>The node loses power, and all data that it had not synced. It restarts after the given time.</summary>
     /// <param name="node">The node's number.</param>
     /// <param name="downFor">How long it stays down; one second by default.</param>
-    public FaultScript PowerCut(int node, TimeSpan? downFor = null) => OnNode(node, (run, station) =>
+    public FaultScript PowerCut(int node, TimeSpan? downFor = null) => Lasting(downFor, node, (run, station) =>
     {
         if (!station.IsUp)
             return;
@@ -37,7 +37,7 @@ public sealed class FaultScript
     /// <summary>The node's process is killed, while its host continues to run. It restarts after the given time.</summary>
     /// <param name="node">The node's number.</param>
     /// <param name="downFor">How long it stays down; one second by default.</param>
-    public FaultScript Kill(int node, TimeSpan? downFor = null) => OnNode(node, (run, station) =>
+    public FaultScript Kill(int node, TimeSpan? downFor = null) => Lasting(downFor, node, (run, station) =>
     {
         if (!station.IsUp)
             return;
@@ -46,7 +46,7 @@ public sealed class FaultScript
     });
 
     /// <summary>The node is paused for a while, as by its operating system.</summary>
-    public FaultScript Pause(int node, TimeSpan time) => OnNode(node, (run, station) =>
+    public FaultScript Pause(int node, TimeSpan time) => Lasting(time, node, (run, station) =>
     {
         run.Counts.Add(Us(time) > run.Options.ElectionMsMax * 1000L ? SimulatedFault.LongPause : SimulatedFault.ShortPause);
         station.PausedUntilUs = run.Clock.NowUs + Us(time);
@@ -76,7 +76,7 @@ public sealed class FaultScript
     public FaultScript FailNextSync(int node) => OnNode(node, (_, station) => station.Disk.FailSyncAt = station.Disk.Syncs + 1);
 
     /// <summary>Syncs of the node's disk take up to half a second for a while.</summary>
-    public FaultScript SlowDisk(int node, TimeSpan time) => OnNode(node, (run, station) =>
+    public FaultScript SlowDisk(int node, TimeSpan time) => Lasting(time, node, (run, station) =>
     {
         run.Counts.Add(SimulatedFault.SlowDisk);
         station.Trouble.SlowUntilUs = run.Clock.NowUs + Us(time);
@@ -90,6 +90,13 @@ public sealed class FaultScript
     });
 
     private static long Us(TimeSpan time) => (long)time.TotalMicroseconds;
+
+    /// <summary>A run ends with all nodes working, so no fault lasts for ever.</summary>
+    private FaultScript Lasting(TimeSpan? time, int node, Action<NodeSimulation, SimulatedStation> action)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(time ?? TimeSpan.Zero, TimeSpan.Zero, nameof(time));
+        return OnNode(node, action);
+    }
 
     private FaultScript OnNode(int node, Action<NodeSimulation, SimulatedStation> action) =>
         Do([node], run => action(run, run.Stations[node - 1]));

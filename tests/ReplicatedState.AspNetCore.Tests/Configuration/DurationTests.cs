@@ -13,6 +13,7 @@ public sealed class DurationTests
     [InlineData("0", 0)]
     [InlineData("00:00:30", 30_000)]
     [InlineData("1.02:00:00", 93_600_000)]
+    [InlineData("10675199.02:48:05", 315_360_000_000)]
     [InlineData("30 s", 30_000)]
     [InlineData(" 1h 30m ", 5_400_000)]
     [InlineData("2d", 172_800_000)]

@@ -23,6 +23,21 @@ public sealed class HugeValueTests
         Assert.EndsWith("hello", await cluster.ServiceOf<ILedgerClient>(cluster.Follower).WriteAsync("hello"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_longest_times_for_Raft_are_refused_by_name_only_where_they_contradict_each_other()
+    {
+        Configured configured = Configured.Json("{}");
+        RaftSection raft = configured.Options.Raft;
+        raft.ElectionTimeoutMin = raft.ElectionTimeoutMax = TimeSpan.MaxValue;
+        ConsensusOptionsValidator.Validate(configured.Options, configured.Report);
+        Assert.Empty(configured.Report.Problems);
+
+        raft.HeartbeatInterval = TimeSpan.MaxValue;
+        ConsensusOptionsValidator.Validate(configured.Options, configured.Report);
+
+        Assert.Contains(configured.Report.Problems, static problem => problem.Contains("less than twice the heartbeat_interval"));
+    }
+
     private static bool Accepts(ConsensusKey key, string value)
     {
         Configured configured = Configured.Json("{}");

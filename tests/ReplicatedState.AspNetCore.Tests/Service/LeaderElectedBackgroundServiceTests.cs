@@ -184,6 +184,21 @@ public sealed class LeaderElectedBackgroundServiceTests
         await work.StopAsync(CancellationToken.None);
     }
 
+    [Fact]
+    public async Task Work_that_has_failed_may_wait_for_ever()
+    {
+        var events = new ConcurrentQueue<string>();
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        using var work = new Work(node.Consensus, "n1", events) { Delay = TimeSpan.MaxValue };
+        await work.StartAsync(CancellationToken.None);
+        await node.HoldsAsync("the failure", () => Task.FromResult(!events.IsEmpty));
+
+        await work.StopAsync(CancellationToken.None);
+
+        Assert.Null(work.ExecuteTask!.Exception);
+    }
+
     private static void Register(WebApplicationBuilder builder, string name, ConcurrentQueue<string> events) =>
         builder.Services.AddHostedService(provider => new Work(provider.GetRequiredService<IConsensusService>(), name, events));
 
@@ -219,7 +234,9 @@ public sealed class LeaderElectedBackgroundServiceTests
         private readonly IConsensusService _consensus = consensus;
         private long _failedIn;
 
-        protected override TimeSpan RetryDelay => TimeSpan.FromMilliseconds(10);
+        public TimeSpan Delay { get; init; } = TimeSpan.FromMilliseconds(10);
+
+        protected override TimeSpan RetryDelay => Delay;
 
         protected override async Task ExecuteAsync(long fencingNumber, CancellationToken leadership)
         {

@@ -12,6 +12,14 @@ public sealed class RetryScheduleTests
     };
 
     [Fact]
+    public void No_delay_is_longer_than_a_timer_accepts()
+    {
+        var schedule = new RetrySchedule(new ResilienceOptions { RetryDelay = TimeSpan.MaxValue, MaxRetryDelay = TimeSpan.MaxValue });
+
+        Assert.InRange(schedule.AfterDelay()!.Value.TotalHours, 12, 24);
+    }
+
+    [Fact]
     public void Delays_grow_by_the_factor_up_to_the_maximum_with_a_jitter_of_up_to_half()
     {
         for (int round = 0; round < 100; round++)

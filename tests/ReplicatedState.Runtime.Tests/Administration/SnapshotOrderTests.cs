@@ -7,6 +7,20 @@ namespace ReplicatedState.Runtime.Tests.Administration;
 public sealed class SnapshotOrderTests
 {
     [Fact]
+    public async Task An_infinite_timeout_does_not_end_an_order_at_once()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        cluster.Held.Hold(static name => name == "snapshots");
+        Task<ulong> taken = new ClusterAdmin(cluster.Leader.Running!) { TimeoutMs = Timeout.Infinite }.TakeSnapshotAsync().AsTask();
+
+        cluster.RunFor(1000);
+        cluster.Held.Release();
+        cluster.RunFor(1000);
+
+        Assert.Equal(cluster.Leader.Group()!.SnapshotIndex, await taken);
+    }
+
+    [Fact]
     public void A_requested_snapshot_contains_the_write_that_was_acknowledged_just_before()
     {
         TestCluster cluster = TestCluster.Formed(1);

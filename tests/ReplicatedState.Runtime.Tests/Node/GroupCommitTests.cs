@@ -17,6 +17,7 @@ public sealed class GroupCommitTests
 
     [Theory]
     [InlineData(1000, 1_000_000, 1)]
+    [InlineData(1000, long.MaxValue, 1)]
     [InlineData(2, 1_000_000, 2)]
     [InlineData(1000, 10_000, 2)]
     [InlineData(1000, 1, 4)]

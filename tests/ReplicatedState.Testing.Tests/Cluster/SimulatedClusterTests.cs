@@ -85,6 +85,20 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
+    public void A_script_refuses_a_fault_that_never_ends()
+    {
+        Func<FaultScript, TimeSpan, FaultScript>[] faults =
+        [
+            static (script, time) => script.Kill(1, time),
+            static (script, time) => script.PowerCut(1, time),
+            static (script, time) => script.Pause(1, time),
+            static (script, time) => script.SlowDisk(1, time),
+        ];
+
+        Assert.All(faults, fault => Assert.Throws<ArgumentOutOfRangeException>(() => fault(new FaultScript(), Timeout.InfiniteTimeSpan)));
+    }
+
+    [Fact]
     public async Task A_step_of_a_script_after_the_duration_takes_place()
     {
         ClusterRun run = await Coins(Faults.Script(new FaultScript().At(TimeSpan.FromSeconds(30)).PowerCut(1))).RunAsync(1);

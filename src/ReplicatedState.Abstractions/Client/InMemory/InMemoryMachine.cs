@@ -86,7 +86,7 @@ public sealed class InMemoryMachine
     }
 
     /// <summary>Advances the log time. Timers that become due fire in order, each at its own due time.</summary>
-    /// <param name="time">The time to advance by; not negative. Fractions of a millisecond are dropped.</param>
+    /// <param name="time">The time to advance by; not negative. Fractions of a millisecond are dropped, and time ends in 9999.</param>
     /// <exception cref="ArgumentOutOfRangeException"><paramref name="time"/> is negative.</exception>
     /// <exception cref="InvalidOperationException">A million timers fired at one moment: one renews itself without a delay.</exception>
     public void Advance(TimeSpan time)
@@ -94,7 +94,7 @@ public sealed class InMemoryMachine
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
         lock (_gate)
         {
-            long untilMs = _nowMs + (long)time.TotalMilliseconds;
+            long untilMs = Math.Min(_nowMs + (long)time.TotalMilliseconds, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds());
             FireTimers(untilMs, lastId: ulong.MaxValue);
             _nowMs = untilMs;
         }
