@@ -28,12 +28,16 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     private string? _clusterId = options.ClusterId;
     private ClusterIdentity _identity;
     private volatile int _moves;
+    private volatile bool _staysForGood;
 
     /// <summary>Raised before any call can reach the next cluster. Clients that share an endpoint factory move together.</summary>
     public event Action? Moving;
 
     /// <summary>Changes when a move to another cluster begins, and when it ends. Streams from before a change take no more calls.</summary>
     public int Moves => _moves;
+
+    /// <summary>Notes that a session is opened whose client wouldn't hear of a move. Its id may be another's in the next cluster.</summary>
+    public void StayForGood() => _staysForGood = true;
 
     /// <summary>Notes an address that the client will try.</summary>
     public void Add(string address)
@@ -93,6 +97,9 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                         + "if that was undone, restart this client";
                 if (!MayMoveTo(named, stream.Address!))
                     return $"the node belongs to the cluster {named}, and this client to {_identity} (GUID/epoch) of the same cluster_id";
+                if (_staysForGood)
+                    return $"the node belongs to the cluster {named} (GUID/epoch), which has replaced {_identity}; "
+                        + "restart this client, because it can't move with endpoints that the application has wrapped";
 
                 // No stream takes calls between the two changes, or a new session could come from the former cluster.
                 _moves++;

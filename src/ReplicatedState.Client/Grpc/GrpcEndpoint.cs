@@ -89,6 +89,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (request.Kind == ClientCallKind.OpenSession && _onMove is null)
+            _cluster.StayForGood();
         CallStream? stream = Stream();
 
         // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
