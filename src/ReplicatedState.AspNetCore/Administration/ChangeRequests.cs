@@ -120,7 +120,7 @@ internal sealed class ChangeRequests(ClusterChanges cluster, ClusterReader reade
     /// <summary>The path before the routes, from the path of a request that adds a node.</summary>
     private static string PrefixOf(HttpRequest request)
     {
-        string path = request.PathBase + request.Path.Value!.TrimEnd('/');
+        string path = request.PathBase.Add(request.Path).ToUriComponent().TrimEnd('/');
         string route = path.EndsWith("/nodes/add", StringComparison.OrdinalIgnoreCase) ? "/nodes/add" : "/cluster/nodes";
         return path[..^route.Length];
     }

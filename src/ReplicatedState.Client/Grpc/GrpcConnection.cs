@@ -1,3 +1,4 @@
+using System.Text;
 using Grpc.Net.Client;
 using ReplicatedState.Client.Connections;
 
@@ -114,6 +115,7 @@ internal sealed class GrpcConnection : IDisposable
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // an API key may have any letters
             PooledConnectionIdleTimeout = _settings.IdleTimeout,
             KeepAlivePingDelay = PingTime(_settings.KeepAlive?.Interval),
             KeepAlivePingTimeout = PingTime(_settings.KeepAlive?.Timeout),

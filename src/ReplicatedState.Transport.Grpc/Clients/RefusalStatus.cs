@@ -31,8 +31,8 @@ internal static class RefusalStatus
             trailers.Add(RejectionTrailer, Encoding.UTF8.GetBytes(Shorten(reply.Code, CodeBytesMax)));
         if (reply.LeaderName is not null)
             trailers.Add(LeaderNameTrailer, reply.LeaderName);
-        if (reply.LeaderAddress is not null)
-            trailers.Add(LeaderAddressTrailer, reply.LeaderAddress);
+        if (reply.LeaderAddress is not null && InAscii(reply.LeaderAddress) is { } address)
+            trailers.Add(LeaderAddressTrailer, address);
         return new RpcException(new Status(ToStatusCode(reply.Status), Shorten(error.Message, MessageBytesMax)), trailers);
     }
 
@@ -73,6 +73,11 @@ internal static class RefusalStatus
         ReplyStatus.DeadlineExceeded => StatusCode.DeadlineExceeded,
         _ => StatusCode.Unknown,
     };
+
+    /// <summary>Kestrel refuses other letters in a trailer, so an international host name goes in the form that DNS uses.</summary>
+    private static string? InAscii(string address) => Ascii.IsValid(address) ? address
+        : Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri) ? $"{uri.IdnHost}:{uri.Port}"
+        : null;
 
     /// <summary>Counts the bytes as gRPC escapes them: three for each one outside printable ASCII, and for the percent sign.</summary>
     private static string Shorten(string text, int bytesMax)

@@ -89,6 +89,21 @@ public sealed class UnaryTests
     }
 
     [Fact]
+    public async Task A_leader_with_an_international_host_name_is_named_as_in_DNS()
+    {
+        await using NodeHost host = await NodeHost.StartAsync(new ScriptedNode(static (_, request) =>
+        {
+            request.Payload.Release();
+            request.Complete(new NodeReply { Status = ReplyStatus.NotLeader, Message = "n2 leads.", LeaderAddress = "büro.example:7000" });
+        }));
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+
+        var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
+
+        Assert.Equal("xn--bro-hoa.example:7000", error.Trailers.GetValue("consensus-leader-address"));
+    }
+
+    [Fact]
     public async Task A_node_with_too_many_clients_says_that_the_command_was_not_executed()
     {
         ScriptedNode node = ScriptedNode.Echo();
