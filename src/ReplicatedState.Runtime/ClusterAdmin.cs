@@ -17,6 +17,8 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
     /// <inheritdoc/>
     public NodeStatus Status => node.Status;
 
+    private int LimitMs => TimeoutMs == Timeout.Infinite ? int.MaxValue : TimeoutMs;
+
     /// <inheritdoc/>
     public ValueTask AddMemberAsync(string name, bool asLearner = false, CancellationToken cancellationToken = default) =>
         DoAsync(new AdministrationOrder(AdministrationAction.AddMember) { Member = Named(name), AsLearner = asLearner }, cancellationToken);
@@ -156,7 +158,7 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
         {
             // A follower without a trusted state would refer the barrier to the leader, and so hide the cause.
             backup.RefuseLastingHalt(id);
-            long deadlineMs = parts.Node.Clock.MonotonicMs + TimeoutMs;
+            long deadlineMs = parts.Node.Clock.MonotonicMs + LimitMs;
             ulong recent = allowStale
                 ? 0
                 : await ReadBarrier.PassAsync(node, group, deadlineMs).WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -199,7 +201,7 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
 
     private async ValueTask<AdministrationOutcome> AskAsync(AdministrationOrder order, CancellationToken cancellationToken)
     {
-        var request = new AwaitedRequest(order with { TimeoutMs = TimeoutMs == Timeout.Infinite ? int.MaxValue : TimeoutMs });
+        var request = new AwaitedRequest(order with { TimeoutMs = LimitMs });
         node.Administer(request);
         AdministrationOutcome outcome = await request.Outcome.WaitAsync(cancellationToken).ConfigureAwait(false);
         return outcome.Status switch

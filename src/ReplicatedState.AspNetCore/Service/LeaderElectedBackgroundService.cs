@@ -22,9 +22,6 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
 {
     private static readonly TimeSpan StallLookInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Timers refuse longer times, which mean "not in this leadership".</summary>
-    private static readonly TimeSpan DelayMax = TimeSpan.FromDays(49);
-
     private readonly IConsensusService _consensus;
     private readonly ILogger _logger;
 
@@ -116,10 +113,14 @@ public abstract partial class LeaderElectedBackgroundService : BackgroundService
                 LogFailed(failure, GetType().Name, term, RetryDelay.TotalSeconds);
             }
 
-            TimeSpan delay = RetryDelay > DelayMax ? Timeout.InfiniteTimeSpan : RetryDelay;
-            await Task.Delay(delay, TimeProvider.System, leadership).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(ForTimer(RetryDelay), TimeProvider.System, leadership).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    /// <summary>Timers refuse 50 days, which mean "not in this leadership", and a time that has passed.</summary>
+    private static TimeSpan ForTimer(TimeSpan delay) => delay.TotalDays > 49 || delay == Timeout.InfiniteTimeSpan
+        ? Timeout.InfiniteTimeSpan
+        : new TimeSpan(Math.Max(delay.Ticks, TimeSpan.TicksPerMillisecond));
 
     [LoggerMessage(
         110,

@@ -1,5 +1,8 @@
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Tests.Security;
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Recovery;
 
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
 
@@ -21,6 +24,17 @@ public sealed class HugeValueTests
             2, (_, consensus) => Array.ForEach(keys, key => key.Assign(consensus, value)), transport: "tcp");
 
         Assert.EndsWith("hello", await cluster.ServiceOf<ILedgerClient>(cluster.Follower).WriteAsync("hello"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_backup_may_take_any_time()
+    {
+        await using SecureCluster cluster = await SecureCluster.StartAsync(1, static (_, _) => { });
+        var admin = new ClusterAdmin(cluster.ServiceOf<ReplicatedNode>(0)) { TimeoutMs = Timeout.Infinite };
+
+        using Backup backup = await admin.OpenBackupAsync();
+
+        Assert.InRange(backup.Length, 1, long.MaxValue);
     }
 
     [Fact]

@@ -184,15 +184,17 @@ public sealed class LeaderElectedBackgroundServiceTests
         await work.StopAsync(CancellationToken.None);
     }
 
-    [Fact]
-    public async Task Work_that_has_failed_may_wait_for_ever()
+    [Theory]
+    [InlineData(long.MaxValue, "fails")]
+    [InlineData(-TimeSpan.TicksPerHour, "works")]
+    public async Task Work_that_has_failed_may_wait_for_ever_or_for_a_time_that_has_passed(long ticks, string last)
     {
         var events = new ConcurrentQueue<string>();
         await using var node = new ObservedNode("n1");
         await node.StartAsync();
-        using var work = new Work(node.Consensus, "n1", events) { Delay = TimeSpan.MaxValue };
+        using var work = new Work(node.Consensus, "n1", events) { Delay = new TimeSpan(ticks) };
         await work.StartAsync(CancellationToken.None);
-        await node.HoldsAsync("the failure", () => Task.FromResult(!events.IsEmpty));
+        await node.HoldsAsync($"the work {last}", () => Task.FromResult(events.Any(seen => seen.Contains(last))));
 
         await work.StopAsync(CancellationToken.None);
 
