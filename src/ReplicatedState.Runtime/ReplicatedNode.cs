@@ -57,26 +57,6 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
         _machines = machines;
     }
 
-    /// <summary>
-    /// Called once when the node has stopped itself after a failure, on one of its threads. Set it before <see cref="Start"/>.
-    /// </summary>
-    public Action<NodeFailure>? OnFailed { get; set; }
-
-    /// <summary>
-    /// Called with a group's status each time its role, its term or its leader has changed here, and when the node stops, after which it
-    /// leads nothing. Called on the node's threads, several at once, so it must not block. Set it before <see cref="Start"/>.
-    /// </summary>
-    public Action<GroupStatus>? OnLeadershipChanged { get; set; }
-
-    /// <summary>Called like <see cref="OnLeadershipChanged"/> each time the cluster's records have changed, such as its members.</summary>
-    public Action? OnRecordsChanged { get; set; }
-
-    /// <summary>Called like <see cref="OnLeadershipChanged"/> for snapshots and quarantines.</summary>
-    internal Action<ReplicaChange>? OnReplicaChanged { get; set; }
-
-    /// <summary>Called like <see cref="OnLeadershipChanged"/> when the node learns of a forced recovery that it has missed.</summary>
-    internal Action? OnSupersededChanged { get; set; }
-
     /// <summary>Why the node stopped itself; null if it didn't.</summary>
     public NodeFailure? Failure => _parts?.Node.Failure;
 
@@ -245,27 +225,6 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
         return formatted;
     }
 
-    private void Announce(NodeParts parts)
-    {
-        parts.View.Changed += _ => OnRecordsChanged?.Invoke();
-        parts.Node.LeadershipChanged += group =>
-        {
-            OnLeadershipChanged?.Invoke(group);
-            if (parts.Node.IsStopped) // another thread has stopped the node during this turn, and may have announced that already
-                AnnounceNoLeader(group);
-        };
-        parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
-        parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();
-        parts.Node.Stopping += () =>
-        {
-            foreach (GroupReplica replica in parts.Groups.All)
-                AnnounceNoLeader(replica.LastStatus);
-        };
-    }
-
-    private void AnnounceNoLeader(GroupStatus group) =>
-        OnLeadershipChanged?.Invoke(group with { Role = RaftRole.Follower, Leader = RaftId.None, LeaderName = null, LeaderAddress = null });
-
     internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
 
     private ILogger Logger => new NodeScopeLogger(_services.Loggers.CreateLogger("ReplicatedState.Node"), _options);
@@ -290,8 +249,12 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
         }
 
         if (parts.Node.Failure is { } failure)
-            OnFailed?.Invoke(failure);
+        {
+            Failed?.Invoke(failure);
+            CallBack(OnFailed, failure);
+        }
+
         foreach (Action callback in callbacks)
-            callback();
+            CallBack(callback);
     }
 }

@@ -50,7 +50,7 @@ internal sealed partial class NodeService(
 
     private readonly Lock _gate = new();
     private Task? _stopping;
-    private bool _runsWithinStart;
+    private bool _hasStartedNode;
 
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
@@ -66,13 +66,13 @@ internal sealed partial class NodeService(
 
         // Run the rehearsal before the node takes part in the cluster: later, it would compete with the node's own work.
         LeaderRehearsal.Run();
-        node.OnFailed = OnFailed;
+        node.Failed += OnFailed;
         StorageSection storage = configuration.Options.Storage;
         await DataDirectoryWait.UntilFreeAsync(LocalDisk.ForThisSystem(), storage.Path, storage.LockTimeout, cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // opening a large log takes long
         node.Start();
-        _runsWithinStart = true;
+        _hasStartedNode = true;
         reload.Start();
         await peers.StartAsync(cancellationToken).ConfigureAwait(false);
         LogStarted(
@@ -88,11 +88,7 @@ internal sealed partial class NodeService(
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
-    public Task StartedAsync(CancellationToken cancellationToken)
-    {
-        _runsWithinStart = false;
-        return Task.CompletedTask;
-    }
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StoppingAsync(CancellationToken cancellationToken)
@@ -131,7 +127,7 @@ internal sealed partial class NodeService(
     /// <summary>A host whose start fails or is cancelled stops no service. The node may lead by then, so it is stopped here.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!Interlocked.Exchange(ref _runsWithinStart, false))
+        if (!Interlocked.Exchange(ref _hasStartedNode, false) || lifetime.ApplicationStarted.IsCancellationRequested)
             return;
         (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
         await StopAfterWorkAsync().WaitAsync(DrainDelay, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -34,10 +34,10 @@ internal sealed class ClusterFeed : IHostedService
     {
         _cluster = cluster;
         _history = history;
-        node.OnLeadershipChanged = group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
-        node.OnLeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
-        node.OnRecordsChanged = () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
-        node.OnRecordsChanged += () => events.OnChanged(() => node.LastStatus);
+        node.LeadershipChanged += group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
+        node.LeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
+        node.RecordsChanged += () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
+        node.RecordsChanged += () => events.OnChanged(() => node.LastStatus);
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);

@@ -89,6 +89,9 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(18, LogLevel.Error, "The reply callback of a call to group {Group} threw")]
     public partial void AnswerFailed(Exception exception, GroupId group);
 
+    [LoggerMessage(59, LogLevel.Error, "A callback of the application threw")]
+    public partial void CallbackFailed(Exception exception);
+
     [LoggerMessage(19, LogLevel.Warning, "{Sentence}")]
     public partial void ClocksChanged(string sentence);
 

@@ -13,9 +13,10 @@ namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 public sealed class StopTests
 {
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_leader_whose_application_does_not_finish_its_start_transfers_its_leadership(bool isCancelled)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task A_leader_whose_application_does_not_finish_its_start_transfers_its_leadership(bool isCancelled, bool inLastPhase)
     {
         await using var trio = new ObservedTrio();
         await trio.StartAsync(static node => node.Keys["election.enabled"] = "true");
@@ -23,7 +24,7 @@ public sealed class StopTests
         var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await restarted.StopAsync();
         (restarted.Keys["election.priority"], restarted.Keys["election.priority_election"]) = ("100", "true");
-        restarted.AddServices = services => services.AddSingleton<IHostedService>(new WarmUp(start.Task));
+        restarted.AddLaterServices = services => services.AddSingleton<IHostedService>(new WarmUp(start.Task, inLastPhase));
         Task starting = restarted.StartAsync();
         ReplicatedNode node = restarted.Get<ReplicatedNode>();
         await restarted.HoldsAsync("its leadership", () => Task.FromResult(restarted.Consensus.IsLeader));
@@ -119,10 +120,18 @@ public sealed class StopTests
         },
     };
 
-    private sealed class WarmUp(Task end) : IHostedService
+    private sealed class WarmUp(Task end, bool inLastPhase) : IHostedLifecycleService
     {
-        public Task StartAsync(CancellationToken cancellationToken) => end;
+        public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StartAsync(CancellationToken cancellationToken) => inLastPhase ? Task.CompletedTask : end;
+
+        public Task StartedAsync(CancellationToken cancellationToken) => end;
+
+        public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
         public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

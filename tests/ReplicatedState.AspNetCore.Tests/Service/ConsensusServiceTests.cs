@@ -92,10 +92,10 @@ public sealed class ConsensusServiceTests
         GroupStatus watched = node.Status.Groups.Single(group => group.Name == leadership.Current.Group);
         GroupStatus other = node.Status.Groups.First(group => group.Name != watched.Name);
 
-        node.OnLeadershipChanged!(watched with { Term = 1000 });
+        node.AnnounceLeadership(watched with { Term = 1000 });
         for (int i = 0; i < 1000; i++)
-            node.OnLeadershipChanged(other);
-        node.OnLeadershipChanged(watched with { Term = 1001 });
+            node.AnnounceLeadership(other);
+        node.AnnounceLeadership(watched with { Term = 1001 });
         while (leadership.Current.Term < 1000)
             Assert.True(await leadership.MoveNextAsync());
 

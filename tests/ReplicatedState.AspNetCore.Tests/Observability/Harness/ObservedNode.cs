@@ -37,6 +37,9 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
     /// <summary>Registers the application's services, before the node's.</summary>
     public Action<IServiceCollection>? AddServices { get; set; }
 
+    /// <summary>The same after the node's.</summary>
+    public Action<IServiceCollection>? AddLaterServices { get; set; }
+
     public TroubledComputer Computer { get; } = new();
 
     public RecordedWarnings Log { get; } = new(LogLevel.Information);
@@ -64,6 +67,7 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
         AddServices?.Invoke(builder.Services);
         ReplicatedStateBuilder node = builder.AddReplicatedState();
         _ = isFaulty ? node.AddStateMachine<FaultyStock>(Instance) : node.AddStateMachine<Stock>(Instance);
+        AddLaterServices?.Invoke(builder.Services);
         _app = builder.Build();
         _app.MapReplicatedState();
         await _app.StartAsync();
