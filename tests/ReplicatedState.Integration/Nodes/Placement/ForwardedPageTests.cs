@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace ReplicatedState.Integration.Nodes.Placement;
 
 public sealed class ForwardedPageTests
@@ -24,8 +26,9 @@ public sealed class ForwardedPageTests
         link.DropsReplies = true;
         Task<int> rest = CountAsync(lines);
         await Task.Delay(300); // for the request of a page to arrive
-        Array.ForEach(link.Connections, static connection => connection.Dispose());
+        TcpClient[] broken = link.Connections;
         link.DropsReplies = false;
+        Array.ForEach(broken, static connection => connection.Dispose());
 
         Assert.Equal(Items - 1, await rest);
     }
