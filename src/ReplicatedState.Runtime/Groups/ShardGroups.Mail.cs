@@ -104,6 +104,7 @@ internal sealed partial class ShardGroups
         _groups.Remove(group);
         _touched.Remove(group);
         directory.Remove(group);
+        services.Snapshots.EndGroup(group.Id);
         services.Node.Log.GroupEnded(group.Id, group.Description.Name);
         if (group.Parts.Loans.IsBusy)
             _ending.Add(group);

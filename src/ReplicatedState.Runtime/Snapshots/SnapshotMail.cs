@@ -25,6 +25,9 @@ internal enum SnapshotMailKind : byte
 
     /// <summary>Delete the record of a quarantine.</summary>
     Release,
+
+    /// <summary>End the transfers of a retired group.</summary>
+    EndGroup,
 }
 
 /// <summary>One request to the snapshot worker.</summary>
@@ -47,7 +50,7 @@ internal readonly struct SnapshotMail
     /// <summary>Keep, Release: the record.</summary>
     public QuarantineRecord? Quarantine { get; init; }
 
-    /// <summary>DeleteOlder: the group.</summary>
+    /// <summary>DeleteOlder, EndGroup: the group.</summary>
     public GroupId Group { get; init; }
 
     /// <summary>DeleteOlder, Send: which snapshot.</summary>

@@ -44,6 +44,15 @@ internal sealed class SnapshotReception(
         }
     }
 
+    /// <summary>Closes a group's partial file, if it has one.</summary>
+    public void Forget(GroupId group)
+    {
+        if (Find(group) is not { } incoming)
+            return;
+        _incoming.Remove(incoming);
+        incoming.Receiver.Dispose();
+    }
+
     /// <summary>Closes a group's partial file if the node has a newer snapshot: it has caught up by entries.</summary>
     public void ForgetOlder(GroupId group, LogPosition than)
     {
@@ -75,6 +84,20 @@ internal sealed class SnapshotReception(
             return;
         }
 
+        // Before the space is judged: the part of another file may be what fills the disk, and no sender will continue it.
+        if (running?.Receiver.Receives(offer.Position, offer.Bytes, offer.Sha256) != true)
+        {
+            running = null;
+            Forget(offer.Group);
+            files.DeleteOtherParts(offer.Group, offer.Position, offer.Sha256);
+        }
+
+        if (WhyNoSpace(running) is { } lowSpace)
+        {
+            Answer(from, offer, SnapshotMessageKind.Refused, 0, lowSpace);
+            return;
+        }
+
         if (running is not null && running.From == from && running.Transfer == offer.Transfer)
         {
             Continue(client, running, offer);
@@ -82,7 +105,7 @@ internal sealed class SnapshotReception(
         }
 
         client.OnSnapshotOffered(offer.Position.Index);
-        if (running is not null && running.Receiver.Receives(offer.Position, offer.Bytes, offer.Sha256))
+        if (running is not null)
         {
             // Opening the file again would write all of it again, and the sender might give up meanwhile.
             _incoming.Remove(running);
@@ -90,7 +113,6 @@ internal sealed class SnapshotReception(
             return;
         }
 
-        Forget(offer.Group);
         if (FindPresent(offer) is { } present)
         {
             // The file has arrived before, but the answer was lost or the snapshot wasn't installed.
@@ -137,8 +159,6 @@ internal sealed class SnapshotReception(
 
     private string? WhyRefuse(in SnapshotMessage offer, Incoming? running)
     {
-        if (WhyNoSpace(running?.Position == offer.Position ? running : null) is { } lowSpace)
-            return lowSpace;
         if (offer.Header!.ClusterGuid != node.Identity.ClusterGuid)
             return $"The snapshot is of the cluster {offer.Header.ClusterGuid}, not of this one.";
         if (offer.Header.Group != offer.Group || offer.Header.Meta.Position != offer.Position)
@@ -226,14 +246,6 @@ internal sealed class SnapshotReception(
             });
 
     private Incoming? Find(GroupId group) => _incoming.Find(incoming => incoming.Group == group);
-
-    private void Forget(GroupId group)
-    {
-        if (Find(group) is not { } incoming)
-            return;
-        _incoming.Remove(incoming);
-        incoming.Receiver.Dispose();
-    }
 
     private sealed record Incoming(
         GroupId Group, RaftId From, ulong Transfer, ulong Term, int ChunkBytes, LogPosition Position, SnapshotReceiver Receiver)

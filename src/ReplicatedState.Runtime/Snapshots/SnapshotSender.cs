@@ -100,6 +100,13 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         }
     }
 
+    /// <summary>Drops the running and the waiting transfers of a group that has ended.</summary>
+    public void Forget(GroupId group)
+    {
+        _waiting.RemoveAll(waiting => waiting.Client.Id == group);
+        _transfers.FindAll(transfer => transfer.Client.Id == group).ForEach(Remove);
+    }
+
     /// <summary>Closes all files.</summary>
     public void Close()
     {

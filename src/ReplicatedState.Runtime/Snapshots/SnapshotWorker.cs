@@ -87,6 +87,9 @@ internal sealed class SnapshotWorker : IActor
     public void DeleteOlder(GroupId group, LogPosition than) =>
         Post(new SnapshotMail { Kind = SnapshotMailKind.DeleteOlder, Group = group, Position = than });
 
+    /// <summary>Ends a retired group's transfers in both directions. Its last status would keep them running.</summary>
+    public void EndGroup(GroupId group) => Post(new SnapshotMail { Kind = SnapshotMailKind.EndGroup, Group = group });
+
     /// <summary>Writes the record of a quarantine. The shard gets mail when it is durable.</summary>
     public void Keep(ISnapshotClient client, QuarantineRecord quarantine) =>
         Post(new SnapshotMail { Kind = SnapshotMailKind.Keep, Client = client, Quarantine = quarantine });
@@ -119,7 +122,14 @@ internal sealed class SnapshotWorker : IActor
             ReadOnlySpan<SnapshotMail> mails = _mailbox.Drain();
             bool worked = !mails.IsEmpty;
             foreach (ref readonly SnapshotMail mail in mails)
+            {
                 Handle(mail);
+
+                // Each mail may write a large file, and the node's close waits for this turn.
+                if (_node.IsStopped)
+                    return false;
+            }
+
             long now = _node.Clock.MonotonicMs;
             _sender.Pump(now);
             if (_sender.IsBusy)
@@ -148,6 +158,10 @@ internal sealed class SnapshotWorker : IActor
             case SnapshotMailKind.DeleteOlder:
                 _reception.ForgetOlder(mail.Group, mail.Position);
                 _files.DeleteOlder(mail.Group, mail.Position);
+                break;
+            case SnapshotMailKind.EndGroup:
+                _sender.Forget(mail.Group);
+                _reception.Forget(mail.Group);
                 break;
             case SnapshotMailKind.Keep:
                 _distrust.Keep(mail.Quarantine!);

@@ -233,7 +233,7 @@ public sealed class RetirementTests
     }
 
     /// <summary>A tally of another type, because binaries are compared by their types.</summary>
-    private sealed class AddedTally : IReplicatedStateMachine<AddedTally>
+    internal sealed class AddedTally : IReplicatedStateMachine<AddedTally>
     {
         private readonly Tally _tally = Tally.Create();
 

@@ -137,6 +137,51 @@ public sealed class SnapshotSpaceTests
         cluster.RunUntil(() => Machines.All(machine => straggler.Group(machine)!.SnapshotsInstalled > 0), withinMs: 60_000);
     }
 
+    [Fact]
+    public void An_offer_whose_rest_does_not_fit_is_refused_without_writing_the_part_again()
+    {
+        TestCluster cluster = WithPartAndLowSpace(out TestNode straggler);
+        SetFree(cluster, straggler, 2 * LowBytes);
+        long writes = straggler.Disk.Writes;
+        var observer = new TransferObserver(cluster);
+
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Refused) >= 6, withinMs: 60_000);
+
+        Assert.Contains("too little space for a snapshot", observer.Seen[^1].Message.Reason, StringComparison.Ordinal);
+        Assert.Equal(writes, straggler.Disk.Writes);
+    }
+
+    [Fact]
+    public void A_node_with_low_space_keeps_a_part_only_while_its_file_is_offered()
+    {
+        TestCluster cluster = WithPartAndLowSpace(out TestNode straggler);
+        cluster.RunFor(20_000);
+        Assert.NotEmpty(PartsOf(straggler));
+
+        foreach (string machine in Machines)
+        {
+            Write(cluster, machine);
+            OrderSnapshot(cluster, cluster.Nodes.First(node => node.Leads(machine)), machine);
+        }
+
+        cluster.RunUntil(() => !PartsOf(straggler).Any(), withinMs: 20_000);
+        Assert.True(straggler.Running!.Status.IsSpaceLow);
+    }
+
+    private static IEnumerable<string> PartsOf(TestNode node) => Machines
+        .SelectMany(machine => node.Disk.ListFiles($"/data/snap/{node.Group(machine)!.Group}"))
+        .Where(static name => name.EndsWith(".part", StringComparison.Ordinal));
+
+    private static TestCluster WithPartAndLowSpace(out TestNode straggler)
+    {
+        TestCluster cluster = WithStraggler(out straggler);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() => observer.Count(SnapshotMessageKind.Chunk) > 2);
+        SetFree(cluster, straggler, LowBytes / 2);
+        return cluster;
+    }
+
     private static TestCluster Formed(int size, long logBytes = Plenty)
     {
         var cluster = new TestCluster(

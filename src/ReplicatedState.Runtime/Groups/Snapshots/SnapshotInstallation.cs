@@ -132,8 +132,9 @@ internal sealed class SnapshotInstallation(
         backlog.Reset(restored.Bytes, node.Clock.MonotonicMs);
         core.OnApplied(meta.Index);
 
-        // Also behind an unreadable one: a start reads only the recorded file, and the leader may send one after another.
-        if (!install.From.IsNone)
+        // Also behind an unreadable one from the leader: a start reads only the recorded file, and the leader may send one after another.
+        // At a start, older files are those that the last run didn't get to delete.
+        if (!install.From.IsNone || restored.Flaw is null)
             files.DeleteOlder(group.Id, meta.Position);
         if (!install.From.IsNone && machine.WhyUnreadable is null)
         {

@@ -18,6 +18,7 @@ public sealed class SnapshotReceiver : IDisposable
     private readonly ImmutableArray<byte> _sha256;
     private readonly IStorageFile _file;
     private readonly SnapshotOutput _output;
+    private long _earlierBytes;
 
     internal SnapshotReceiver(
         IDisk disk, GroupId group, LogPosition position, string path, string part, long sizeBytes, ImmutableArray<byte> sha256)
@@ -33,8 +34,7 @@ public sealed class SnapshotReceiver : IDisposable
         _output = new SnapshotOutput(_file);
         if (_file.Length > sizeBytes)
             _file.SetLength(0);
-        ReceivedBytes = _file.Length;
-        WriteAgain();
+        ReceivedBytes = _earlierBytes = _file.Length;
     }
 
     /// <summary>The size of the whole file.</summary>
@@ -60,6 +60,7 @@ public sealed class SnapshotReceiver : IDisposable
         if (piece.Length > SizeBytes - offset)
             throw new InvalidSnapshotException(
                 $"A snapshot of {SizeBytes} bytes was announced, and a piece at {offset} has {piece.Length}: {_part}.");
+        WriteAgain();
         _output.Write(offset, piece);
         ReceivedBytes += piece.Length;
         return true;
@@ -74,6 +75,7 @@ public sealed class SnapshotReceiver : IDisposable
     {
         if (ReceivedBytes != SizeBytes)
             throw new InvalidSnapshotException($"Only {ReceivedBytes} of {SizeBytes} bytes of the snapshot have arrived: {_part}.");
+        WriteAgain();
         _file.SyncData();
         try
         {
@@ -94,13 +96,16 @@ public sealed class SnapshotReceiver : IDisposable
 
     /// <summary>
     /// Writes the bytes of an earlier attempt again, because they may exist only in the cache: after a failed sync, the next sync would
-    /// succeed without them.
+    /// succeed without them. It waits until the file is continued, so that a refused offer costs no writes.
     /// </summary>
     private void WriteAgain()
     {
-        byte[] bytes = new byte[Math.Min(ReceivedBytes, 256 * 1024)];
-        for (long offset = 0; offset < ReceivedBytes; offset += bytes.Length)
+        if (_earlierBytes == 0)
+            return;
+        byte[] bytes = new byte[Math.Min(_earlierBytes, 256 * 1024)];
+        for (long offset = 0; offset < _earlierBytes; offset += bytes.Length)
             _output.Write(offset, bytes.AsSpan(0, _file.Read(offset, bytes)));
+        _earlierBytes = 0;
     }
 
     /// <summary>Closes the file, and keeps the received bytes.</summary>

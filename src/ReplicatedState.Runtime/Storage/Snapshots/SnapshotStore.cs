@@ -34,19 +34,21 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// <param name="sha256">The file's hash as announced.</param>
     public SnapshotReceiver Receive(GroupId group, LogPosition position, long sizeBytes, ImmutableArray<byte> sha256)
     {
-        if (sha256.Length != SnapshotFileFormat.Sha256Bytes)
-            throw new InvalidSnapshotException($"A snapshot was announced with a hash of {sha256.Length} bytes.");
+        DeleteOtherParts(group, position, sha256);
         disk.CreateDirectory(DirectoryOf(group));
-        string path = PathOf(group, position);
-        string part = $"{path}.{Convert.ToHexStringLower(sha256.AsSpan()[..8])}{PartSuffix}";
+        return new SnapshotReceiver(disk, group, position, PathOf(group, position), PartOf(group, position, sha256), sizeBytes, sha256);
+    }
+
+    /// <summary>Deletes what has arrived of any file for this group but the announced one.</summary>
+    internal void DeleteOtherParts(GroupId group, LogPosition position, ImmutableArray<byte> sha256)
+    {
+        string part = PartOf(group, position, sha256);
         foreach (string name in disk.ListFiles(DirectoryOf(group)))
         {
             string other = Path.Combine(DirectoryOf(group), name);
             if (name.EndsWith(PartSuffix, StringComparison.Ordinal) && other != part)
                 disk.Delete(other);
         }
-
-        return new SnapshotReceiver(disk, group, position, path, part, sizeBytes, sha256);
     }
 
     /// <summary>The newest undamaged snapshot of a group; null if there is none.</summary>
@@ -200,6 +202,11 @@ public sealed class SnapshotStore(IDisk disk, string directory)
                 yield return (new LogPosition(index, term), Path.Combine(DirectoryOf(group), name));
         }
     }
+
+    private string PartOf(GroupId group, LogPosition position, ImmutableArray<byte> sha256) =>
+        sha256.Length == SnapshotFileFormat.Sha256Bytes
+            ? $"{PathOf(group, position)}.{Convert.ToHexStringLower(sha256.AsSpan()[..8])}{PartSuffix}"
+            : throw new InvalidSnapshotException($"A snapshot was announced with a hash of {sha256.Length} bytes.");
 
     private string DirectoryOf(GroupId group) => Path.Combine(directory, group.ToString());
 
