@@ -132,6 +132,9 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
 
     EndpointReply IValueTaskSource<EndpointReply>.GetResult(short token)
     {
+        // A result that is read early or twice must not recycle the object: another call would get this one's reply.
+        if (_core.GetStatus(token) == ValueTaskSourceStatus.Pending)
+            throw new InvalidOperationException("The reply hasn't arrived yet. Await the task, exactly once.");
         try
         {
             _core.GetResult(token);
