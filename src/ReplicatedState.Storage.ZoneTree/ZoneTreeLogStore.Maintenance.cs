@@ -78,8 +78,12 @@ public sealed partial class ZoneTreeLogStore
 
     private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _isQuiet || _frozenBytes >= _options.FrozenBytesMax);
 
-    /// <summary>Only a merge frees a disk segment. It needs a frozen segment, and at rest none fills up.</summary>
-    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0 && _parts.Bytes >= _options.SegmentBytes;
+    /// <summary>
+    /// Only a merge frees a disk segment or a journal file. It needs a frozen segment: at rest none fills up, and a very large one may not
+    /// fit on the disk.
+    /// </summary>
+    private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0
+        && Math.Max(_parts.Bytes, _segmentBytes) >= Math.Min(_options.SegmentBytes, _options.JournalFileBytes);
 
     /// <summary>A merge may write the remaining entries of the log again, so it has to free at least as many.</summary>
     private void OnCompacted(GroupLog log)

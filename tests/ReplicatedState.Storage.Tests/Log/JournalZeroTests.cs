@@ -34,6 +34,16 @@ public sealed class JournalZeroTests : IDisposable
         Assert.Equal(16UL, again.Load(Group).LastIndex);
     }
 
+    /// <summary>A service manager repeats a start that is refused after the log has opened.</summary>
+    [Fact]
+    public void A_store_that_is_only_opened_and_closed_leaves_no_zeros()
+    {
+        for (int start = 0; start < 10; start++)
+            JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory).Dispose();
+
+        Assert.InRange(Bytes(), 1, 4096);
+    }
+
     private void Write(JournalLogStore store, int bytes)
     {
         store.Write(Group, Append(Entry(++_last, 1, new string('a', bytes))));

@@ -12,6 +12,7 @@ public sealed partial class JournalLogStore
     private const int DroppedPerTurn = 2;
 
     private long _writtenSinceMove;
+    private long _endAtOpen;
 
     /// <inheritdoc/>
     public bool Maintain()
@@ -153,8 +154,13 @@ public sealed partial class JournalLogStore
         {
             try
             {
+                bool isUnused = _writer.Active.Number == _firstOfRun && _writer.Active.End == _endAtOpen;
                 if (BeginBatch())
                     _writer.WriteOut();
+
+                // A start that is refused may be repeated for days, and never gets to the maintenance that would drop its segment.
+                if (isUnused)
+                    _writer.CutZeros();
             }
             catch (Exception error)
             {

@@ -75,6 +75,7 @@ public sealed partial class JournalLogStore
 
         Sync();
         RemoveLeftovers(files, oldest);
+        _endAtOpen = _writer.Active.End;
     }
 
     /// <summary>Deletes segments that were being dropped when the power failed, and those whose start is incomplete.</summary>
