@@ -78,7 +78,9 @@ internal static class GlobalOptions
     }
 
     /// <summary>Reads a duration as the configuration of a node has it.</summary>
-    public static TimeSpan DurationOf(Option option, string text, bool isAge = false)
+    public static TimeSpan DurationOf(Option option, string text, bool isAge = false) => DurationOf(option.Name, text, isAge);
+
+    public static TimeSpan DurationOf(string setting, string text, bool isAge = false)
     {
         try
         {
@@ -88,7 +90,7 @@ internal static class GlobalOptions
         }
         catch (FormatException error)
         {
-            throw new ToolException(ExitCode.Usage, $"{option.Name}: {error.Message}.");
+            throw new ToolException(ExitCode.Usage, $"{setting}: {error.Message}.");
         }
     }
 

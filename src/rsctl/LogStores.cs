@@ -11,6 +11,7 @@ internal static class LogStores
     // The variables that a node reads. As an argument, the password would show in the list of processes.
     private const string ConnectionVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__CONNECTION_STRING";
     private const string SchemaVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__SCHEMA";
+    private const string TimeoutVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__COMMAND_TIMEOUT";
 
     public static Option<string> CreateOption() => new Option<string>("--store")
     {
@@ -42,6 +43,9 @@ internal static class LogStores
         ConnectionString = Environment.GetEnvironmentVariable(ConnectionVariable)
             ?? throw new StorageFailedException($"The log is in PostgreSQL: set {ConnectionVariable}."),
         Schema = Environment.GetEnvironmentVariable(SchemaVariable) ?? "",
+        CommandTimeout = Environment.GetEnvironmentVariable(TimeoutVariable) is { Length: > 0 } timeout
+            ? GlobalOptions.DurationOf(TimeoutVariable, timeout)
+            : new PostgresOptions().CommandTimeout,
         ReconnectTimeout = TimeSpan.Zero,
     };
 }

@@ -30,6 +30,9 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, TolerantL
             SharedMapping.Require(directory.Disk, directory.Path);
         return type switch
         {
+            "memory" when directory.ReadIdentity() is { ClusterGuid: not null, AwaitsLog: false } => throw new StorageFailedException(
+                $"storage.type is 'memory', and a node has run in the data directory {directory.Path} before. A log in memory ends with "
+                + "its process: set storage.path to an empty directory for each start, or choose another store."),
             "memory" => new MemoryLogStore(),
             "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),
             "postgres" => openPostgres?.Invoke(directory, storage.Postgres, loggers) ?? throw new InvalidConfigurationException(

@@ -60,8 +60,8 @@ internal sealed class ClusterFormation(
                 return;
             throw new StorageFailedException(
                 $"The data directory {directory.Path} belongs to a member of the cluster {cluster}, and its log is missing: "
-                + $"{directory.LogPath} holds nothing of it. Is a volume not mounted, or was only a part restored? Put the log back. "
-                + Advice.ReplaceNode);
+                + $"{directory.LogPath} holds nothing of it. Is a volume not mounted, or was only a part restored? "
+                + $"Put the log back in place of the empty one, and don't mix their files. {Advice.ReplaceNode}");
         }
 
         foreach (GroupId group in store.Groups)

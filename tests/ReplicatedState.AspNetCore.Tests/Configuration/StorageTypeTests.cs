@@ -1,3 +1,5 @@
+using ReplicatedState.Runtime.Storage;
+
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
 
 public sealed class StorageTypeTests : IDisposable
@@ -26,6 +28,18 @@ public sealed class StorageTypeTests : IDisposable
         using var parts = new ConfiguredParts(("storage.type", type));
 
         Assert.Equal(mebibytes << 20, parts.Node.Raft.SnapshotLogBytes);
+    }
+
+    [Fact]
+    public void A_second_start_with_the_log_in_memory_says_that_it_needs_an_empty_directory()
+    {
+        using (var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), _data))
+            directory.WriteIdentity(new NodeIdentity(Guid.NewGuid(), 0, new Consensus.RaftId(1), "n1"));
+
+        Assert.Contains(
+            "set storage.path to an empty directory",
+            Assert.Throws<StorageFailedException>(() => Open("memory")).Message,
+            StringComparison.Ordinal);
     }
 
     [Fact]

@@ -50,5 +50,7 @@ public sealed class PostgresClusterTests
         string[] dump = ["log", "dump", "--data", nodes.DataOf(0)];
         await Rsctl.RunWithAsync([], dump).FailsAsync(1, ConnectionVariable);
         Assert.Matches(@"\b600\b", await Rsctl.RunWithAsync([(ConnectionVariable, server.ConnectionString)], dump).SucceedsAsync());
+        (string, string) timeout = ("CONSENSUS_STORAGE__POSTGRES_OPTIONS__COMMAND_TIMEOUT", "16m");
+        await Rsctl.RunWithAsync([(ConnectionVariable, server.ConnectionString), timeout], dump).FailsAsync(2, "between 1s and 15m");
     }
 }

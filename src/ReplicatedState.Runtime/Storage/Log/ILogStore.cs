@@ -4,7 +4,7 @@ namespace ReplicatedState.Runtime.Storage;
 
 /// <summary>Stores the entries, the hard states and the snapshot metadata of all groups of a node.</summary>
 /// <remarks>
-/// All methods that write are called by one thread, the storage thread. Meanwhile any thread may call <see cref="Read"/> and
+/// Methods that write are called one at a time, but not always by the same thread. Meanwhile any thread may call <see cref="Read"/> and
 /// <see cref="TermAt"/>, for indexes that were written before. After an exception from a write or a sync, the store is unusable: every
 /// later call throws. So a store that can overcome a failure, such as a lost connection, does that inside the call. A read of entries that
 /// are truncated or compacted at the same time may fail or return their replacements; the node drops its result.
@@ -15,6 +15,10 @@ public interface ILogStore : IDisposable
     IReadOnlyList<GroupId> Groups { get; }
 
     /// <summary>What is stored of a group; <see cref="StoredGroup.Empty"/> for a group that was never written.</summary>
+    /// <remarks>
+    /// The node acknowledges what it finds after a start without writing it again. So a store makes all of that durable when it opens:
+    /// writes that a killed process didn't sync may exist only in the operating system's cache.
+    /// </remarks>
     /// <exception cref="StorageFailedException">
     /// The stored data is damaged or inconsistent; the message says where and what to do.
     /// </exception>
