@@ -5,6 +5,10 @@ namespace ReplicatedState.Testing;
 /// <summary>
 /// A schedule of faults, for tests of one situation. Nodes are numbered from 1. Times are those of the run and count from its start.
 /// </summary>
+/// <remarks>
+/// Nodes start within the first two seconds; a power cut or a kill waits for that. All faults end with the run's duration, or a second
+/// after the last step if that is later.
+/// </remarks>
 /// <example><code>Faults.Script(new FaultScript().At(TimeSpan.FromSeconds(5)).Cut(1,
 /// 3).At(TimeSpan.FromSeconds(6)).PowerCut(2).At(TimeSpan.FromSeconds(9)).Heal())</code></example>
 public sealed class FaultScript
@@ -26,10 +30,8 @@ public sealed class FaultScript
     /// <summary>The node loses power, and all data that it had not synced. It restarts after the given time.</summary>
     /// <param name="node">The node's number.</param>
     /// <param name="downFor">How long it stays down; one second by default.</param>
-    public FaultScript PowerCut(int node, TimeSpan? downFor = null) => Lasting(downFor, node, (run, station) =>
+    public FaultScript PowerCut(int node, TimeSpan? downFor = null) => Ending(downFor, node, (run, station) =>
     {
-        if (!station.IsUp)
-            return;
         run.Counts.Add(SimulatedFault.PowerCut);
         run.Crash(station, Us(downFor ?? TimeSpan.FromSeconds(1)));
     });
@@ -37,10 +39,8 @@ public sealed class FaultScript
     /// <summary>The node's process is killed, while its host continues to run. It restarts after the given time.</summary>
     /// <param name="node">The node's number.</param>
     /// <param name="downFor">How long it stays down; one second by default.</param>
-    public FaultScript Kill(int node, TimeSpan? downFor = null) => Lasting(downFor, node, (run, station) =>
+    public FaultScript Kill(int node, TimeSpan? downFor = null) => Ending(downFor, node, (run, station) =>
     {
-        if (!station.IsUp)
-            return;
         run.Counts.Add(SimulatedFault.ProcessKilled);
         run.Kill(station, Us(downFor ?? TimeSpan.FromSeconds(1)));
     });
@@ -49,7 +49,9 @@ public sealed class FaultScript
     public FaultScript Pause(int node, TimeSpan time) => Lasting(time, node, (run, station) =>
     {
         run.Counts.Add(Us(time) > run.Options.ElectionMsMax * 1000L ? SimulatedFault.LongPause : SimulatedFault.ShortPause);
-        station.PausedUntilUs = run.Clock.NowUs + Us(time);
+
+        // The node's events are moved to this time, and the end of the faults wouldn't bring them back.
+        station.PausedUntilUs = Math.Min(run.Clock.NowUs + Us(time), run.Options.FaultyUs);
     });
 
     /// <summary>The link from one node to another is cut. The opposite direction still works.</summary>
@@ -90,6 +92,20 @@ public sealed class FaultScript
     });
 
     private static long Us(TimeSpan time) => (long)time.TotalMicroseconds;
+
+    /// <summary>Ends the process of a node that runs, or that hasn't had its first start yet.</summary>
+    private FaultScript Ending(TimeSpan? downFor, int node, Action<NodeSimulation, SimulatedStation> end)
+    {
+        return Lasting(downFor, node, Try);
+
+        void Try(NodeSimulation run, SimulatedStation station)
+        {
+            if (station.Incarnation == 0)
+                run.Plan(run.Clock.NowUs + 1000, new NodeEvent(NodeEventKind.Callback) { Callback = () => Try(run, station) });
+            else if (station.IsUp && run.IsFaulty)
+                end(run, station);
+        }
+    }
 
     /// <summary>A run ends with all nodes working, so no fault lasts for ever.</summary>
     private FaultScript Lasting(TimeSpan? time, int node, Action<NodeSimulation, SimulatedStation> action)

@@ -1,13 +1,13 @@
-using System.Runtime.CompilerServices;
 using MessagePack;
 using ReplicatedState.Batches;
+using ReplicatedState.Testing.Replay;
 
 namespace ReplicatedState.Testing.Determinism;
 
-/// <summary>A channel that executes every call at once, on a machine in this process, and records it.</summary>
+/// <summary>Executes every call at once, on a machine in this process, and records it.</summary>
 /// <param name="definition">The machine.</param>
 /// <param name="behaviorLevel">The behaviour level under which commands are executed.</param>
-internal sealed class ProbeRecording(StateMachineDefinition definition, int behaviorLevel = BehaviorLevels.Newest) : IStateMachineChannel
+internal sealed class ProbeRecording(StateMachineDefinition definition, int behaviorLevel = BehaviorLevels.Newest)
 {
     private const long BeginMs = VirtualClock.StartWallMs;
     private const int StepMs = 1_234;
@@ -15,29 +15,10 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
     private readonly Lock _gate = new();
     private readonly ProbeReplay _replay = new(definition) { FindsFaults = true };
     private readonly List<ProbeCall> _calls = [];
+    private readonly Dictionary<string, InMemoryReply> _keyed = [];
     private long _nowMs = BeginMs;
 
     public IReadOnlyList<ProbeCall> Calls => _calls;
-
-    public SessionToken SessionToken => default;
-
-    public RequestBuffer RentRequest() => RequestBuffer.Rent();
-
-    public IStateMachineChannel WithSession(SessionToken token) => this;
-
-    public IStateMachineChannel WithIdempotencyKey(string key) => this;
-
-    public ValueTask<ReplyBuffer> CommandAsync(RequestBuffer request, CancellationToken cancellationToken) =>
-        Execute(request, isQuery: false);
-
-    public ValueTask<ReplyBuffer> QueryAsync(RequestBuffer request, ReadConsistency consistency, CancellationToken cancellationToken) =>
-        Execute(request, isQuery: true);
-
-    public async IAsyncEnumerable<ReplyBuffer> QueryPagesAsync(
-        RequestBuffer request, ReadConsistency consistency, [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        yield return await Execute(request, isQuery: true, inPages: true).ConfigureAwait(false);
-    }
 
     /// <summary>
     /// Fires the timers that are still set, and those that they set in turn, so that the commands of timers are probed too. There is a
@@ -71,7 +52,8 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
             behaviorLevel);
     }
 
-    private ValueTask<ReplyBuffer> Execute(RequestBuffer request, bool isQuery, bool inPages = false)
+    /// <summary>Executes a call. Commands with the same idempotency key are executed once.</summary>
+    public ValueTask<ReplyBuffer> Execute(RequestBuffer request, bool isQuery, bool inPages = false, string? key = null)
     {
         using (request)
             lock (_gate)
@@ -83,10 +65,14 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
 
                 // The commands of a batch are probed one by one. A machine must not depend on the difference between a batch and single
                 // calls.
-                byte[] reply = !isQuery && BatchFormat.IsBatch(new MessagePackReader(call))
+                byte[] Run() => !isQuery && BatchFormat.IsBatch(new MessagePackReader(call))
                     ? BatchExecution.Run(call, (command, _) => ExecuteOne(command.ToArray(), isQuery: false, inPages: false))
                     : ExecuteOne(call, isQuery, inPages);
-                return ValueTask.FromResult(ReplyBuffer.Copy(reply));
+                if (key is null)
+                    return ValueTask.FromResult(ReplyBuffer.Copy(Run()));
+                if (!_keyed.TryGetValue(key, out InMemoryReply? reply))
+                    _keyed.Add(key, reply = InMemoryReply.Of(Run));
+                return ValueTask.FromResult(reply.ToBuffer());
             }
     }
 
@@ -97,7 +83,8 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
         {
             ReplyStatus.Ok => outcome.Reply.Body.ToArray(),
             ReplyStatus.Rejected => throw new CommandRejectedException(outcome.Reply.Code!, outcome.Reply.Message!),
-            _ => throw new CommandFailedException(outcome.Reply.Code!, $"The call threw {outcome.Reply.Code}."),
+            _ => throw new CommandFailedException(
+                outcome.Reply.Code!, $"{CallText.OfCall(definition, call)} threw {_replay.LastException}"),
         };
     }
 

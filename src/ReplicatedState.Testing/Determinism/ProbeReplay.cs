@@ -63,6 +63,9 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
     /// <summary>The timers that commands have set.</summary>
     public TimerQueue Timers => _replica.Timers;
 
+    /// <inheritdoc cref="MachineReplica.LastException"/>
+    public Exception? LastException => _replica.LastException;
+
     public ProbeOutcome Execute(byte[] payload, bool isQuery, bool inPages, in CommandStamp stamp)
     {
         CultureInfo before = CultureInfo.CurrentCulture;

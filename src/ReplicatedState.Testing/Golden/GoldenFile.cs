@@ -12,6 +12,9 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
     /// <summary>The hash of the events and timers after each command; null in a file of a release that didn't write it.</summary>
     public UInt128? EffectsHash { get; init; }
 
+    /// <summary>The files of older versions that existed when this one was written, and what their migration to its version gave.</summary>
+    public IReadOnlyList<GoldenMigration> Migrations { get; init; } = [];
+
 #pragma warning disable RS0030 // Text beside somebody's tests, under version control: nothing that has to outlive a power cut.
     public static bool Exists(string path) => File.Exists(path);
 
@@ -56,6 +59,8 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         text.Append(CultureInfo.InvariantCulture, $"state {StateHash:X32}\n");
         if (EffectsHash is { } effects)
             text.Append(CultureInfo.InvariantCulture, $"effects {effects:X32}\n");
+        foreach (GoldenMigration migration in Migrations)
+            text.Append(CultureInfo.InvariantCulture, $"migrated {migration.Hash:X32} {migration.File}\n");
         return text.ToString();
     }
 
@@ -70,9 +75,12 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
             if (i >= Commands.Count || i >= other.Commands.Count)
                 return $"it has {Commands.Count} commands, and now there are {other.Commands.Count}";
             (GoldenCommand kept, GoldenCommand now) = (Commands[i], other.Commands[i]);
-            if (kept.Index != now.Index || !kept.Payload.AsSpan().SequenceEqual(now.Payload))
+            if (!kept.Payload.AsSpan().SequenceEqual(now.Payload))
                 return $"its command {kept.Index} is {Convert.ToHexString(kept.Payload)}, "
                     + $"and now command {now.Index} is {Convert.ToHexString(now.Payload)}";
+            if (kept.Index != now.Index)
+                return $"its command {kept.Index} is now call {now.Index}. If the test has gained or lost a query before it, undo that: "
+                    + "queries count for the times and random values of commands";
             if (kept.Reply != now.Reply)
                 return $"its command {kept.Index} was answered with '{kept.Reply}', and now is with '{now.Reply}'";
         }
@@ -104,7 +112,14 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         return new GoldenFile(version, level, commands, snapshot, HashAfter("state", lines[at + 1]))
         {
             EffectsHash = string.IsNullOrWhiteSpace(lines.ElementAtOrDefault(at + 2)) ? null : HashAfter("effects", lines[at + 2]),
+            Migrations = [.. lines.Skip(at + 3).Where(static line => !string.IsNullOrWhiteSpace(line)).Select(ParseMigration)],
         };
+    }
+
+    private static GoldenMigration ParseMigration(string line)
+    {
+        string[] words = After("migrated", line).Split(' ', 2);
+        return new GoldenMigration(words[1].TrimEnd(), UInt128.Parse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture));
     }
 
     private static UInt128 HashAfter(string keyword, string line) =>

@@ -26,8 +26,12 @@ public sealed class GoldenFiles<TMachine>
         _directory = directory;
     }
 
+    /// <summary>Replaces the environment variable, which tests that run beside each other would share.</summary>
+    internal bool? Writes { get; init; }
+
     /// <summary>
-    /// Asserts that the calls are encoded, executed and answered as in the file of the current version, or writes that file.
+    /// Asserts that the commands among the calls are encoded, executed and answered as in the file of the current version, or writes that
+    /// file. A new file also records how the files of older versions are migrated. The answers to queries aren't recorded.
     /// </summary>
     /// <param name="name">The file's name, without an extension.</param>
     /// <param name="calls">Makes the calls; they are executed at once, on one machine, and answered.</param>
@@ -38,13 +42,13 @@ public sealed class GoldenFiles<TMachine>
     {
         ArgumentNullException.ThrowIfNull(calls);
         string path = Path.Combine(_directory, $"v{_definition.Manifest.Version}", name + ".golden");
-        bool writes = Environment.GetEnvironmentVariable(Switch) == "1";
+        bool writes = Writes ?? Environment.GetEnvironmentVariable(Switch) == "1";
         int level = !writes && GoldenFile.Exists(path) ? GoldenFile.Read(path).Level : BehaviorLevels.Newest;
         var recording = new ProbeRecording(_definition, level);
-        await calls((TClient)TMachine.CreateClient(recording)).ConfigureAwait(false);
+        await calls((TClient)TMachine.CreateClient(new ProbeChannel(recording))).ConfigureAwait(false);
         GoldenFile written = Record(recording.Calls, level);
         if (writes)
-            await GoldenFile.WriteAsync(path, written).ConfigureAwait(false);
+            await GoldenFile.WriteAsync(path, written with { Migrations = MigrateOlderFiles() }).ConfigureAwait(false);
         if (!GoldenFile.Exists(path))
             throw new GoldenFileException($"There is no {path}; write it with {Switch}=1.");
         if (GoldenFile.Read(path).FirstDifference(written) is { } difference)
@@ -55,31 +59,74 @@ public sealed class GoldenFiles<TMachine>
 
     /// <summary>
     /// Asserts for every file that its commands are executed and answered as before, that its snapshot is read as the same state, and that
-    /// both lead to the same state in the current version. Returns the paths of the files.
+    /// both lead to the same state in the current version. Migrations must give what the files of later versions have recorded. Returns the
+    /// paths of the files.
     /// </summary>
     /// <exception cref="GoldenFileException">There is no file, or this build can't read one as before.</exception>
     public IReadOnlyList<string> AssertUnderstood()
     {
-        string[] paths = Directory.Exists(_directory)
-            ? [.. Directory.GetFiles(_directory, "*.golden", SearchOption.AllDirectories).Order(StringComparer.Ordinal)]
-            : [];
+        string[] paths = FilesUnder(_directory);
         if (paths.Length == 0)
             throw new GoldenFileException($"There are no golden files under {_directory}; write them with KeepAsync and {Switch}=1.");
         foreach (string path in paths)
         {
-            GoldenFile file = GoldenFile.Read(path);
-            try
-            {
-                if (Misunderstanding(file) is { } misunderstanding)
-                    throw new GoldenFileException($"{path}: {misunderstanding}.");
-            }
-            catch (Exception error) when (error is not GoldenFileException)
-            {
-                throw new GoldenFileException($"{path}: {error.Message}", error);
-            }
+            if (Use(path, file => Misunderstanding(file) ?? ChangedMigration(file)) is { } misunderstanding)
+                throw new GoldenFileException($"{path}: {misunderstanding}.");
         }
 
         return paths;
+    }
+
+    private static string[] FilesUnder(string directory) => Directory.Exists(directory)
+        ? [.. Directory.GetFiles(directory, "*.golden", SearchOption.AllDirectories).Order(StringComparer.Ordinal)]
+        : [];
+
+    /// <summary>Runs the machine's code on a file, and names the file if that code throws.</summary>
+    private static T Use<T>(string path, Func<GoldenFile, T> use)
+    {
+        GoldenFile file = GoldenFile.Read(path);
+        using InvariantCultureScope culture = InvariantCultureScope.Enter();
+        try
+        {
+            return use(file);
+        }
+        catch (Exception error) when (error is not GoldenFileException)
+        {
+            throw new GoldenFileException($"{path}: {error.Message}", error);
+        }
+    }
+
+    private GoldenMigration[] MigrateOlderFiles() =>
+    [
+        .. Enumerable.Range(_definition.Manifest.OldestVersion, _definition.Manifest.Version - _definition.Manifest.OldestVersion)
+            .SelectMany(version => FilesUnder(Path.Combine(_directory, $"v{version}")))
+            .Select(path => new GoldenMigration(
+                Path.GetRelativePath(_directory, path).Replace(Path.DirectorySeparatorChar, '/'),
+                Use(path, older => HashAfterMigration(older, _definition.Manifest.Version)))),
+    ];
+
+    private string? ChangedMigration(GoldenFile file)
+    {
+        foreach ((string name, UInt128 hash) in file.Migrations)
+        {
+            // The file of a dropped version is deleted, and reported as long as it isn't.
+            string path = Path.Combine(_directory, name);
+            if (!GoldenFile.Exists(path) || GoldenFile.Read(path).Version < _definition.Manifest.OldestVersion)
+                continue;
+            if (Use(path, older => HashAfterMigration(older, file.Version)) != hash)
+                return $"the migration of {name} to version {file.Version} gives another state or other timers than it did";
+        }
+
+        return null;
+    }
+
+    private UInt128 HashAfterMigration(GoldenFile file, int target)
+    {
+        MachineReplica replica = Execute(file.Commands, file.Version, file.Level, out _, out _);
+        (ulong index, long nowMs) = file.Commands is [.., var last] ? (last.Index, last.NowMs) : (0, VirtualClock.StartWallMs);
+        for (int version = file.Version + 1; version <= target; version++)
+            replica.Migrate(version, ProbeRecording.StampOf(++index, nowMs, timer: null, version, file.Level));
+        return replica.Machine.ComputeStateHash(target) ^ replica.ComputeEffectsHash();
     }
 
     private GoldenFile Record(IReadOnlyList<ProbeCall> calls, int level)
@@ -87,7 +134,7 @@ public sealed class GoldenFiles<TMachine>
         using InvariantCultureScope culture = InvariantCultureScope.Enter();
         int version = _definition.Manifest.Version;
         GoldenCommand[] commands = [.. calls.Where(static call => !call.IsQuery).Select(GoldenCommand.Of)];
-        IStateMachine machine = Execute(commands, version, level, out _, out UInt128 effects);
+        IStateMachine machine = Execute(commands, version, level, out _, out UInt128 effects).Machine;
         var bytes = new ArrayBufferWriter<byte>();
         var writer = new MessagePackWriter(bytes);
         machine.WriteSnapshot(ref writer, version);
@@ -106,8 +153,7 @@ public sealed class GoldenFiles<TMachine>
             return $"it is of version {file.Version}, and this build's OldestVersion is {_definition.Manifest.OldestVersion}; delete it";
         if (file.Level > BehaviorLevels.Newest)
             return $"it is of behaviour level {file.Level}, and this release of ReplicatedState knows level {BehaviorLevels.Newest}";
-        using InvariantCultureScope culture = InvariantCultureScope.Enter();
-        IStateMachine lived = Execute(file.Commands, file.Version, file.Level, out string? difference, out UInt128 effects);
+        IStateMachine lived = Execute(file.Commands, file.Version, file.Level, out string? difference, out UInt128 effects).Machine;
         if (difference is not null)
             return difference;
         if (lived.ComputeStateHash(file.Version) != file.StateHash)
@@ -136,7 +182,7 @@ public sealed class GoldenFiles<TMachine>
         return machine.ComputeStateHash(_definition.Manifest.Version);
     }
 
-    private IStateMachine Execute(
+    private MachineReplica Execute(
         IReadOnlyList<GoldenCommand> commands, int version, int level, out string? difference, out UInt128 effects)
     {
         difference = null;
@@ -150,6 +196,6 @@ public sealed class GoldenFiles<TMachine>
                 difference ??= $"its command {command.Index} is answered with '{reply}', and was with '{command.Reply}'";
         }
 
-        return replica.Machine;
+        return replica;
     }
 }

@@ -66,7 +66,7 @@ public sealed class AdmissionTests
     private static (int Arguments, int Version) Sent(Func<Third.ILedgerClient, ValueTask<int>> call)
     {
         var recording = new ProbeRecording(Newest);
-        ValueTask<int> answer = call(new Third.LedgerClient(recording));
+        ValueTask<int> answer = call(new Third.LedgerClient(new ProbeChannel(recording)));
         Assert.True(answer.IsCompletedSuccessfully);
         byte[] sent = recording.Calls.Single().Payload;
         return (new MessagePackReader(sent).ReadArrayHeader() - 1, Newest.ValidateCommand(new ReadOnlySequence<byte>(sent)));

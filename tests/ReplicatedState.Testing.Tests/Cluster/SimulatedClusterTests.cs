@@ -106,6 +106,24 @@ public sealed class SimulatedClusterTests
     }
 
     [Fact]
+    public async Task A_power_cut_or_a_kill_before_the_first_start_of_its_node_takes_place_in_every_seed()
+    {
+        for (ulong seed = 1; seed <= 3; seed++)
+        {
+            ClusterRun run = await Coins(Faults.Script(new FaultScript().PowerCut(1).At(TimeSpan.FromSeconds(1)).Kill(2))).RunAsync(seed);
+            Assert.Equal((1, 1), (run.Faults[NodeLevel.SimulatedFault.PowerCut], run.Faults[NodeLevel.SimulatedFault.ProcessKilled]));
+        }
+    }
+
+    [Fact]
+    public async Task A_long_pause_ends_with_the_other_faults()
+    {
+        ClusterRun run = await Coins(Faults.Script(new FaultScript().At(TimeSpan.FromSeconds(5)).Pause(2, TimeSpan.FromHours(1))))
+            .RunAsync(1);
+        Assert.Equal(1, run.Faults[NodeLevel.SimulatedFault.LongPause]);
+    }
+
+    [Fact]
     public async Task A_machine_with_different_replies_on_every_replica_is_found()
     {
         SimulationFailedException failure = await Assert.ThrowsAsync<SimulationFailedException>(() => SimulatedCluster.Of<Inconsistent>()

@@ -30,6 +30,32 @@ public sealed class DeterminismProbeTests
     }
 
     [Fact]
+    public async Task A_command_under_an_idempotency_key_is_executed_once()
+    {
+        DeterminismReport report = await DeterminismProbe.Of<Purse>().WithoutProcesses().RunAsync(async (IPurseClient purse) =>
+        {
+            for (int i = 0; i < 2; i++)
+            {
+                Assert.Equal(305, await purse.WithIdempotencyKey("k").MoveAsync("a", "b", 5));
+                await Assert.ThrowsAsync<CommandRejectedException>(() => purse.WithIdempotencyKey("r").MoveAsync("c", "b", 999).AsTask());
+            }
+
+            Assert.Equal(495, await purse.WithIdempotencyKey("k").CoinsOfAsync("a"));
+        });
+        Assert.Equal(2, report.Commands);
+    }
+
+    [Fact]
+    public async Task The_failure_of_a_command_names_the_call_the_exception_and_its_place()
+    {
+        CommandFailedException failure = await Assert.ThrowsAsync<CommandFailedException>(() =>
+            DeterminismProbe.Of<Purse>().RunAsync((IPurseClient purse) => purse.StealAsync("nobody").AsTask()));
+
+        Assert.StartsWith("Steal {\"from\":\"nobody\"} threw System.Collections.Generic.KeyNotFoundException: ", failure.Message);
+        Assert.Contains("   at ", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public Task Formatting_by_the_culture_is_found() =>
         FoundAsync<CultureHazard, ICultureHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherCulture);
 
