@@ -125,6 +125,14 @@ internal sealed class NodeDocument
         else
             WriteContent("application/json", result ?? (() => WriteSchemaOf(route.Result!)));
         _json.WriteEndObject();
+        if (route.Other is { } other)
+        {
+            _json.WriteStartObject(other.Status);
+            _json.WriteString("description", other.Description);
+            WriteContent("application/json", () => WriteSchemaOf(other.Result));
+            _json.WriteEndObject();
+        }
+
         _json.WriteStartObject("default");
         _json.WriteString("description", "Refused; see 'code' and 'detail'");
         WriteContent("application/problem+json", () => _json.WriteRawValue(Problem));
@@ -226,13 +234,20 @@ internal sealed class NodeDocument
         _json.WriteStringValue(call.Name);
         _json.WriteEndArray();
         _json.WriteEndObject();
+        JsonNode arguments = ArgumentsOf(call);
         _json.WritePropertyName("payload");
-        _schemas.WriteArguments(call, _json);
+        arguments.WriteTo(_json);
         _json.WriteEndObject();
-        _json.WriteStartArray("required");
-        _json.WriteStringValue("type");
-        _json.WriteEndArray();
+        WriteRaw("required", arguments["required"] is JsonArray { Count: > 0 } ? """["type","payload"]""" : """["type"]""");
         _json.WriteEndObject();
+    }
+
+    private JsonNode ArgumentsOf(JsonCall call)
+    {
+        var schema = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(schema))
+            _schemas.WriteArguments(call, json);
+        return JsonNode.Parse(schema.WrittenSpan)!;
     }
 
     private void WriteResult(JsonCall[] calls)

@@ -35,6 +35,12 @@ internal sealed record NodeRoute(string Method, string Path, Type? Result, strin
     /// <summary>The content type of an answer that isn't JSON.</summary>
     public string? ContentType { get; init; }
 
+    /// <summary>A further answer that isn't a refusal, and so has a body of its own.</summary>
+    public (string Status, string Description, Type Result)? Other =>
+        Result == typeof(HealthReport) || Result == typeof(ConsensusHealth) ? ("503", "The check has failed", Result)
+        : Query.Contains("wait") ? ("202", "Begun, with wait=false", typeof(ChangeReport))
+        : null;
+
     /// <summary>All routes but those for commands and queries.</summary>
     public static IReadOnlyList<NodeRoute> All { get; } =
     [

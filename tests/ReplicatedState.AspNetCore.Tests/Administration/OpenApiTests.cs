@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -41,6 +42,41 @@ public sealed class OpenApiTests
         Assert.True(sale.Value.GetProperty("properties").TryGetProperty("left", out _));
         Assert.Contains(
             $"\"#/components/schemas/{sale.Name}\"", paths.GetProperty("/consensus/apply").GetRawText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_payload_is_required_exactly_for_the_calls_that_are_refused_without_one()
+    {
+        await using ShopNode node = await StartAsync(static app => app.MapReplicatedStateCalls());
+        JsonNode read = JsonNode.Parse((await DocumentAsync(node)).GetRawText())!["paths"]!["/consensus/read"]!["post"]!;
+        HashSet<bool> seen = [];
+
+        foreach (JsonNode? call in read["requestBody"]!["content"]!["application/json"]!["schema"]!["anyOf"]!.AsArray())
+        {
+            if (call!["title"] is not { } name)
+                continue;
+            ShopNode.Answer answer = await node.PostAsync("/consensus/read", $$"""{"type":"{{name}}"}""");
+            bool isRequired = call["required"]!.AsArray().Any(static member => (string?)member == "payload");
+            Assert.Equal(($"{name}", answer.Status == HttpStatusCode.BadRequest), ($"{name}", isRequired));
+            seen.Add(isRequired);
+        }
+
+        Assert.Equal(2, seen.Count);
+    }
+
+    [Theory]
+    [InlineData("health", "get", "503", "healthy")]
+    [InlineData("health/ready", "get", "503", "healthy")]
+    [InlineData("health/live", "get", "503", "healthy")]
+    [InlineData("health/detailed", "get", "503", "healthy")]
+    [InlineData("cluster/nodes", "post", "202", "change_id")]
+    [InlineData("nodes/add", "post", "202", "change_id")]
+    public async Task Further_answers_with_a_report_are_described(string path, string method, string status, string field)
+    {
+        await using ShopNode node = await StartAsync(static _ => { });
+        JsonNode operation = JsonNode.Parse((await DocumentAsync(node)).GetRawText())!["paths"]![$"/consensus/{path}"]![method]!;
+
+        Assert.NotNull(operation["responses"]![status]?["content"]!["application/json"]!["schema"]!["properties"]![field]);
     }
 
     [Fact]
