@@ -37,13 +37,15 @@ public sealed class TemplateTests(PackedFeed feed)
     }
 
     /// <summary>Files and types get the same adapted name, so that the solution finds its projects and the contract its machine.</summary>
-    [Fact]
-    public async Task A_service_whose_name_is_not_an_identifier_builds_without_a_warning()
+    [Theory]
+    [InlineData("3 my-shop")]
+    [InlineData("Counters")]
+    public async Task A_service_whose_name_is_no_identifier_or_that_of_its_machine_builds_without_a_warning(string name)
     {
         var dotnet = new DotnetCommand(feed.Home);
-        string work = feed.NewDirectory("names");
+        string work = feed.NewDirectory($"names-{name[0]}");
         await feed.InstallTemplateAsync();
-        await dotnet.RunAsync(work, "new", "replicated-service", "-n", "3 my-shop", "-o", "shop");
+        await dotnet.RunAsync(work, "new", "replicated-service", "-n", name, "-o", "shop");
 
         await dotnet.RunAsync(Path.Combine(work, "shop"), "build", "-warnaserror");
     }

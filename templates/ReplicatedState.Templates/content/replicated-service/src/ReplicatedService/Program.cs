@@ -14,7 +14,11 @@ builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInf
 #else
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 #endif
+#if (namespaceHidesMachine)
+builder.AddReplicatedState().AddStateMachine<ReplicatedService.Counters>();
+#else
 builder.AddReplicatedState().AddStateMachine<Counters>();
+#endif
 
 WebApplication app = builder.Build();
 app.UseReplicatedStateProblems(); // answers 409 with the reason if a command is rejected, 503 if there is no leader, and so on
