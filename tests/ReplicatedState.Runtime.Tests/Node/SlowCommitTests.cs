@@ -159,6 +159,26 @@ public sealed class SlowCommitTests
         Assert.Equal(0, leader.Group()!.QueuedCommands);
     }
 
+    [Fact]
+    public void Calls_whose_entries_were_truncated_end_although_their_node_leads_again_at_once()
+    {
+        TestCluster cluster = TestCluster.Formed(3, raft: Raft with { CheckQuorum = false });
+        TestNode leader = cluster.Leader;
+        RunBurst(cluster, 1);
+        cluster.Network.Isolate(leader.Address, cluster.Nodes.Select(static node => node.Address));
+        TestCall[] calls = Burst(cluster, 10);
+        cluster.RunUntil(() => cluster.Nodes.Exists(node => node != leader && node.Leads()));
+        TestNode successor = cluster.Nodes.Single(node => node != leader && node.Leads());
+        cluster.Network.Heal();
+        cluster.RunUntil(() => !leader.Leads() && leader.Group()!.LastIndex == successor.Group()!.LastIndex);
+
+        successor.Carry(GroupOperationKind.TransferLeadership, leader.Name);
+        cluster.RunUntil(() => leader.Leads(), withinMs: Raft.ElectionTimeoutMinMs);
+
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+        Assert.DoesNotContain(calls, IsOk);
+    }
+
     private static bool IsOk(TestCall call) => call is { IsComplete: true, Status: ReplyStatus.Ok };
 
     private static long UncommittedAt(TestNode leader) => (long)(leader.Group()!.LastIndex - leader.Group()!.Commit);

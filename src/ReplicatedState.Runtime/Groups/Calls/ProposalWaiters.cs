@@ -1,3 +1,4 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -22,11 +23,25 @@ internal sealed class ProposalWaiters(Completions completions)
     /// <summary>The number of waiting calls. A call that has expired counts until its index is applied.</summary>
     public int Count => _count;
 
-    /// <summary>
-    /// Adds the call whose entry was appended last. The entries of calls that wait at or above its index were truncated. Their outcome is
-    /// unknown, because other nodes may have the entries.
-    /// </summary>
+    /// <summary>Grows the table before calls are added. After a failure among them, some would be ended twice.</summary>
+    public void MakeRoomFor(int calls)
+    {
+        while (_count + calls > _ring.Length)
+            Resize(2 * _ring.Length);
+    }
+
+    /// <summary>Adds the call whose entry was appended last, after <see cref="MakeRoomFor"/>.</summary>
     public void Add(ulong index, ulong term, NodeRequest request)
+    {
+        EndFrom(index);
+        Invariant.Holds(_count < _ring.Length, "room is made before calls are added");
+        At(_count++) = new Waiter(index, term, request);
+    }
+
+    /// <summary>
+    /// Ends the calls at and above an index, whose entries were truncated. Their outcome is unknown, because other nodes may have them.
+    /// </summary>
+    public void EndFrom(ulong index)
     {
         while (_count > 0 && At(_count - 1).Index >= index)
         {
@@ -36,10 +51,6 @@ internal sealed class ProposalWaiters(Completions completions)
                     unknown, "Another leader took over before the command was committed; whether it will be executed is not known.");
             Forget(ref overtaken);
         }
-
-        if (_count == _ring.Length)
-            Resize(2 * _ring.Length);
-        At(_count++) = new Waiter(index, term, request);
     }
 
     /// <summary>

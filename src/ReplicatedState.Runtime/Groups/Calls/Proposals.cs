@@ -146,9 +146,15 @@ internal sealed class Proposals(
     public void OnLeaderChanged(bool leads, long nowMs)
     {
         if (leads)
+        {
+            // Without further commands, nothing would ever be applied beyond the end of the log.
+            waiters.EndFrom(core.Status.Last.Index + 1);
             _unknownAtMs = long.MaxValue;
+        }
         else if (waiters.Count > 0 && _unknownAtMs == long.MaxValue)
+        {
             _unknownAtMs = nowMs + node.Options.Raft.ElectionTimeoutMaxMs;
+        }
     }
 
     /// <summary>Ends the calls that have waited too long for a leader or for their entry.</summary>
@@ -249,6 +255,7 @@ internal sealed class Proposals(
 
     private void ProposeBatch(int from, int count)
     {
+        waiters.MakeRoomFor(count);
         if (_batch.Length < count)
             _batch = new ProposalData[Math.Max(count, node.Options.Raft.ReplicationBatchSize)];
         for (int i = 0; i < count; i++)
