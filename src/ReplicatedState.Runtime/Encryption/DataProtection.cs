@@ -42,6 +42,7 @@ internal sealed class DataProtection
         var encryption = new DirectoryEncryption(directory, keys, openLogStore, checkLog, log);
         if (found is null)
             encryption.Check();
+        encryption.DeleteLeftovers();
         keys.Renew(master);
         // The identity gets its new format before anything is encrypted.
         directory.WriteIdentity(identity);

@@ -46,12 +46,21 @@ internal sealed class DirectoryEncryption(
         RequireSpace(directory.Path, BytesToCopy(store) + growth);
     }
 
-    /// <summary>Does what is left to do.</summary>
+    /// <summary>Frees the space of an interrupted attempt that will be begun again. That may have left no room even for the keys.</summary>
+    public void DeleteLeftovers()
+    {
+        if (keys.Stage != EncryptionStage.Begun)
+            return;
+        Empty(_copyPath);
+        foreach (string path in SnapshotFolders().SelectMany(FilesIn).Where(static path => !IsComplete(path)))
+            _disk.Delete(path);
+    }
+
+    /// <summary>Does what is left to do, after <see cref="DeleteLeftovers"/>.</summary>
     public void Finish()
     {
         if (keys.Stage == EncryptionStage.Begun)
         {
-            Empty(_copyPath);
             EncryptSnapshots();
             using (ILogStore plain = openLogStore(directory), copy = new EncryptedLogStore(OpenCopy(), keys))
             {
@@ -135,10 +144,7 @@ internal sealed class DirectoryEncryption(
     {
         foreach (string folder in SnapshotFolders())
         {
-            ILookup<bool, string> isComplete = FilesIn(folder).ToLookup(IsComplete);
-            foreach (string path in isComplete[false])
-                _disk.Delete(path);
-            foreach (string path in isComplete[true])
+            foreach (string path in FilesIn(folder))
                 EncryptSnapshot(path);
             _disk.SyncDirectory(folder);
         }

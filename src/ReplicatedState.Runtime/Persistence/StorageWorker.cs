@@ -247,7 +247,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         }
     }
 
-    /// <summary>A node acts on the cluster's records for good: it writes its identity, and deletes the data of retired groups.</summary>
+    /// <summary>A node acts on the cluster's records for good: it writes its identity, and ends retired groups.</summary>
     private bool IsAlwaysSynced(in StorageMail mail, Persist operation) =>
         mail.Group == GroupId.System || operation.Snapshot is not null || mail.Client is null || ChangesVote(mail.Group, operation);
 

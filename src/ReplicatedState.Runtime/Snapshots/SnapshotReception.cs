@@ -92,6 +92,13 @@ internal sealed class SnapshotReception(
             files.DeleteOtherParts(offer.Group, offer.Position, offer.Sha256);
         }
 
+        if (running is null && space.IsLow && ReopenIfFitting(offer) is { } reopened)
+        {
+            client.OnSnapshotOffered(offer.Position.Index);
+            Begin(client, from, offer, reopened);
+            return;
+        }
+
         if (WhyNoSpace(running) is { } lowSpace)
         {
             Answer(from, offer, SnapshotMessageKind.Refused, 0, lowSpace);
@@ -153,9 +160,22 @@ internal sealed class SnapshotReception(
         Continue(client, incoming, offer);
     }
 
-    /// <summary>A running transfer that still fits goes on while space is low: its end frees the older snapshot and the log.</summary>
-    private string? WhyNoSpace(Incoming? running) =>
-        running is not null && MissingBytes(running.Receiver) <= space.FreeBytes / 2 ? null : space.Refusal;
+    /// <summary>A begun transfer that still fits goes on while space is low: its end frees the older snapshot and the log.</summary>
+    private bool StillFits(SnapshotReceiver receiver) => MissingBytes(receiver) <= space.FreeBytes / 2;
+
+    private string? WhyNoSpace(Incoming? running) => running is not null && StillFits(running.Receiver) ? null : space.Refusal;
+
+    /// <summary>An encrypted part can't be continued. Opening it frees its space.</summary>
+    private SnapshotReceiver? ReopenIfFitting(in SnapshotMessage offer)
+    {
+        if (space.IsOverQuota || !files.HasPart(offer.Group, offer.Position, offer.Sha256))
+            return null;
+        SnapshotReceiver receiver = files.Receive(offer.Group, offer.Position, offer.Bytes, offer.Sha256);
+        if (receiver.ReceivedBytes > 0 && StillFits(receiver))
+            return receiver;
+        receiver.Dispose();
+        return null;
+    }
 
     private string? WhyRefuse(in SnapshotMessage offer, Incoming? running)
     {

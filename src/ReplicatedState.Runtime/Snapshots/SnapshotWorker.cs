@@ -162,6 +162,7 @@ internal sealed class SnapshotWorker : IActor
             case SnapshotMailKind.EndGroup:
                 _sender.Forget(mail.Group);
                 _reception.Forget(mail.Group);
+                _files.DeleteParts(mail.Group);
                 break;
             case SnapshotMailKind.Keep:
                 _distrust.Keep(mail.Quarantine!);

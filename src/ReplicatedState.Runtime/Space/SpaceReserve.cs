@@ -39,7 +39,7 @@ internal sealed class SpaceReserve(IDisk disk, IEntropy entropy, string path)
             if (directory.Disk.FreeBytes(directory.Path) < marks.LowBytes)
                 reserve.GiveUp();
             else if (marks.ReserveBytes > 0)
-                reserve.Grow(reserve.Bytes + Math.Min(TrialBytes, marks.ReserveBytes));
+                reserve.TryWriting(marks.ReserveBytes);
             return null;
         }
         catch (StorageFailedException refusal) when (refusal.IsOutOfSpace)
@@ -84,6 +84,13 @@ internal sealed class SpaceReserve(IDisk disk, IEntropy entropy, string path)
 
         _bytes = 0;
         return freed;
+    }
+
+    /// <summary>Only a write shows a quota. The trial is cut off again, because a refused start may be repeated for days.</summary>
+    private void TryWriting(long sizeBytes)
+    {
+        Grow(Bytes + Math.Min(TrialBytes, sizeBytes));
+        Approach(Math.Min(Bytes, sizeBytes));
     }
 
     private void Grow(long until)

@@ -85,6 +85,20 @@ public sealed class SpaceTests
     }
 
     [Fact]
+    public void Refused_starts_do_not_grow_the_reserve()
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Storage = node.Options.Storage with { ReserveBytes = 2 * MiB } };
+        node.OnOpeningStore = static () => throw new StorageFailedException("The database is away.");
+
+        for (int start = 0; start < 5; start++)
+            Assert.Throws<StorageFailedException>(node.Start);
+
+        Assert.Equal(2 * MiB, LengthOf(node.Disk, Reserve));
+    }
+
+    [Fact]
     public void A_node_with_an_exhausted_quota_starts_in_the_space_of_its_reserve_and_refuses_writes()
     {
         var cluster = new TestCluster(1);

@@ -40,12 +40,12 @@ public sealed class InterruptedSnapshotTests
     [Fact]
     public void A_node_that_has_stopped_begins_no_further_snapshot_file()
     {
-        TestCluster cluster = TestCluster.Formed(1, machines: [First, Second]);
-        TestNode node = cluster.Leader;
+        TestCluster cluster = SnapshotSpaceTests.WithStraggler(out TestNode node);
+        var observer = new TransferObserver(cluster);
         node.Actors.Hold(static name => name == "snapshots");
-        node.Administer(AdministrationAction.TakeSnapshot, group: TestCluster.Machine);
-        node.Administer(AdministrationAction.TakeSnapshot, group: Other);
-        cluster.RunFor(1000);
+        node.Start();
+        cluster.RunUntil(() => observer.Seen.DistinctBy(static seen => seen.Message.Group).Count() >= 2);
+        cluster.RunFor(100);
         HashSet<string?> written = [];
         node.OnOpeningFile = path =>
         {
@@ -72,6 +72,7 @@ public sealed class InterruptedSnapshotTests
         foreach (TestNode node in cluster.Nodes.Except([straggler]))
             cluster.Await(node.Administer(AdministrationAction.TakeSnapshot, group: Other));
         cluster.RunFor(1000);
+        string directory = $"/data/snap/{leader.Group(Other)!.Group}";
         var observer = new TransferObserver(cluster);
         foreach (TestNode node in cluster.Nodes.Except([straggler]))
             node.Kill();
@@ -94,5 +95,6 @@ public sealed class InterruptedSnapshotTests
         cluster.RunFor(10_000);
 
         Assert.Empty(observer.Seen);
+        Assert.Empty(straggler.Disk.ListFiles(directory));
     }
 }

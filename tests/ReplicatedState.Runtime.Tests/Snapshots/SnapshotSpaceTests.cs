@@ -168,6 +168,24 @@ public sealed class SnapshotSpaceTests
         Assert.True(straggler.Running!.Status.IsSpaceLow);
     }
 
+    [Fact]
+    public void A_node_that_restarts_with_low_space_finishes_a_transfer_whose_rest_fits()
+    {
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        var observer = new TransferObserver(cluster);
+        straggler.Start();
+        cluster.RunUntil(() =>
+            observer.Seen.Exists(static seen => seen.Message is { Kind: SnapshotMessageKind.Progress, Bytes: > 12_000 }));
+        straggler.Kill();
+        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 2 * StateBytes } };
+        straggler.Space.Free = StateBytes;
+
+        straggler.Start();
+
+        cluster.RunUntil(() => Machines.Any(machine => straggler.Group(machine)?.SnapshotsInstalled > 0), withinMs: 60_000);
+        Assert.True(straggler.Running!.Status.IsSpaceLow);
+    }
+
     private static IEnumerable<string> PartsOf(TestNode node) => Machines
         .SelectMany(machine => node.Disk.ListFiles($"/data/snap/{node.Group(machine)!.Group}"))
         .Where(static name => name.EndsWith(".part", StringComparison.Ordinal));
@@ -204,7 +222,7 @@ public sealed class SnapshotSpaceTests
     }
 
     /// <summary>A stopped node that needs a snapshot from each of the others.</summary>
-    private static TestCluster WithStraggler(out TestNode straggler)
+    internal static TestCluster WithStraggler(out TestNode straggler)
     {
         TestCluster cluster = Formed(3);
         (straggler = cluster.Nodes[2]).Kill();

@@ -61,6 +61,25 @@ public sealed class DirectoryEncryptionTests
     }
 
     [Fact]
+    public void An_interrupted_copy_that_has_filled_the_disk_does_not_block_the_next_start()
+    {
+        SimulatedDisk disk = Filled("journal");
+        string expected = Start(disk, "journal");
+        for (int write = 1; !disk.FileExists("/data/keys"); write++)
+        {
+            disk.FailWriteAt = disk.Writes + write;
+            Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First));
+            disk.KillProcess();
+        }
+
+        disk.FailWriteAt = null;
+        disk.Replace("/data/snap/2/2-8.snap.new", new byte[1024 * 1024]);
+        disk.CapacityBytes = disk.UsedBytes;
+
+        Assert.Equal(expected, Start(disk, "journal", First));
+    }
+
+    [Fact]
     public void With_a_damaged_snapshot_the_log_that_can_replace_it_is_kept()
     {
         SimulatedDisk disk = Filled("journal");

@@ -51,6 +51,13 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         }
     }
 
+    /// <summary>Whether the reception of the announced file has begun.</summary>
+    internal bool HasPart(GroupId group, LogPosition position, ImmutableArray<byte> sha256) =>
+        disk.FileExists(PartOf(group, position, sha256));
+
+    /// <summary>Deletes what has arrived of any file for this group.</summary>
+    internal void DeleteParts(GroupId group) => Delete(group, [.. Files(group, PartSuffix).Select(static file => file.Path)]);
+
     /// <summary>The newest undamaged snapshot of a group; null if there is none.</summary>
     /// <param name="group">The group.</param>
     /// <param name="onDamaged">
