@@ -16,17 +16,17 @@ public sealed class PendingReplyTests
     }
 
     [Fact]
-    public async Task A_result_that_is_read_twice_does_not_put_the_object_into_the_pool_again()
+    public void A_result_that_is_read_twice_does_not_put_the_object_into_the_pool_again()
     {
         PendingReply pending = PendingReply.Rent();
         ValueTask<EndpointReply> task = pending.Task;
         pending.SettleCancelled(default);
-        await Assert.ThrowsAsync<OperationCanceledException>(task.AsTask);
+        Assert.True(SpinWait.SpinUntil(() => task.IsCompleted, TimeSpan.FromSeconds(60)));
+        Assert.Throws<OperationCanceledException>(() => task.GetAwaiter().GetResult());
+        Assert.Same(pending, PendingReply.Rent()); // each thread has a pool of its own, which gives out the newest object first
 
-        // Each thread has a pool of its own, which gives out the newest object first.
-        PendingReply newest = PendingReply.Rent();
         Assert.Throws<InvalidOperationException>(() => task.GetAwaiter().GetResult());
 
-        Assert.NotSame(newest, PendingReply.Rent());
+        Assert.NotSame(pending, PendingReply.Rent());
     }
 }

@@ -118,8 +118,7 @@ public sealed class SimulatedClusterTests
     [Fact]
     public async Task A_long_pause_ends_with_the_other_faults()
     {
-        ClusterRun run = await Coins(Faults.Script(new FaultScript().At(TimeSpan.FromSeconds(5)).Pause(2, TimeSpan.FromHours(1))))
-            .RunAsync(1);
+        ClusterRun run = await Coins(Faults.Script(new FaultScript().Pause(2, TimeSpan.FromHours(1)))).RunAsync(1);
         Assert.Equal(1, run.Faults[NodeLevel.SimulatedFault.LongPause]);
     }
 
