@@ -61,6 +61,8 @@ internal static class HiddenCollection
             return null;
         if (model.Comparer != CollectionComparer.None || model.Refill == CollectionRefill.InPlace)
             return NoSnapshot(name, made);
+        if (KindOf(declared) == Kind.Sequence && IsFixed(held.Type) && KindOf(held.Type) is Kind.HashSet or Kind.Map)
+            return $"gets {WithArticle(name)}, whose order can differ between processes, but is hashed in order, so replicas would differ";
         return IsSet(held.Type)
             && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default or "StringComparer.Ordinal")
             ? $"gets {WithArticle(name)} with a comparer, but a snapshot restores {WithArticle(made)}, which finds other elements"

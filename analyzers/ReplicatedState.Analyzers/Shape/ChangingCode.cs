@@ -16,6 +16,15 @@ internal static class ChangingCode
         && (IsComputed(code, "field")
             || (code.DescendantNodes().Any(IsFieldKeyword) && Results(code).Any(result => ReadsOthers(result, getter, members))));
 
+    /// <summary>The getter of an override, if it adds to the inherited value. A decoder stores the result as that value.</summary>
+    public static SyntaxNode? AlteringOverride(PropertyDeclarationSyntax property) =>
+        property.Modifiers.Any(SyntaxKind.OverrideKeyword)
+        && ((SyntaxNode?)property.ExpressionBody ?? property.AccessorList?.Accessors.FirstOrDefault(IsGetter)) is { } getter
+        && getter.DescendantNodes().Any(static node => node is BaseExpressionSyntax)
+        && IsComputed(getter, property.Identifier.ValueText)
+            ? getter
+            : null;
+
     /// <summary>Whether a setter adds to its value.</summary>
     public static bool AddsToValue(AccessorDeclarationSyntax setter) =>
         !IsGetter(setter) && Stored(setter).Any(static code => IsComputed(code, "value"));

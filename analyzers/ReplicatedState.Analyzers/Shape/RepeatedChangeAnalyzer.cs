@@ -85,6 +85,9 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
             MemberModel member = model.Members[at];
             bool runsSetter = isSaved && (model.Creation is not { } restored || restored.Fields[at].Name.Length == 0);
             PropertyDeclarationSyntax[] properties = member.Role == MemberRole.Hole ? [] : [.. PropertiesNamed(type, member.Name)];
+            foreach (SyntaxNode getter in properties.Select(ChangingCode.AlteringOverride).OfType<SyntaxNode>())
+                yield return (getter, $"The getter of '{type.Name}.{member.Name}' doesn't return the inherited value unchanged, "
+                    + "so the value changes at every call and restart");
             foreach (AccessorDeclarationSyntax accessor in AccessorsOf(properties))
             {
                 if (ChangingCode.AltersField(accessor, names))

@@ -42,14 +42,18 @@ internal static class CallParser
         var commands = new List<CallModel>();
         var queries = new List<CallModel>();
         var owners = new Dictionary<uint, string>();
+        var envelopes = new HashSet<string>();
         string? defaultQuery = null;
         foreach ((IMethodSymbol method, AttributeData attribute, bool isCommand) in candidates)
         {
             if (unnamed.Contains(method)
                 || ParseCall(method, attribute, isCommand, overloaded.Contains(method.Name), version, types, defects) is not { } call)
                 continue;
+            string envelope = CallModel.EnvelopeOf(call.Identifier, isCommand);
             if (owners.TryGetValue(call.Id, out string? owner))
                 defects.Add(DefectKind.DuplicateIdentity, attribute.FirstLocation(), method.Name, owner, call.Id.ToString());
+            else if (!envelopes.Add(envelope))
+                defects.Add(DefectKind.GeneratedNameCollision, method.FirstLocation(), envelope, machine.Name);
             else
                 owners.Add(call.Id, method.Name);
             if (call.IsDefault && defaultQuery is not null)

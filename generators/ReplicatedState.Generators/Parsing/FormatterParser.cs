@@ -27,6 +27,8 @@ internal static class FormatterParser
             reason = $"has the formatter {formatter.ToShortName()} with arguments; give it a constructor without parameters";
         else if (!formatter.AllInterfaces.Any(candidate => IsFormatterOf(candidate, type)))
             reason = $"has the formatter {formatter.ToShortName()}, which doesn't implement IMessagePackFormatter<{type.ToShortName()}>";
+        else if (TypeParser.IsFileLocal(formatter))
+            reason = $"has the formatter {formatter.ToShortName()}, which {TypeParser.FileLocal}";
         else if (instance is null)
             reason = $"has the formatter {formatter.ToShortName()}, which has neither an accessible constructor without parameters "
                 + "nor a static Instance";

@@ -126,7 +126,7 @@ internal static class MachineParser
                 defects.Add(DefectKind.GeneratedNameCollision, other.FirstLocation(), $"{name}Client", machine.Name);
         }
 
-        foreach (string name in new[] { "SnapshotCodecs", "StateHashing", "JsonTable" })
+        foreach (string name in new[] { "SnapshotCodecs", "StateHashing", "JsonTable", $"{machine.Name}Wire" })
         {
             foreach (ISymbol member in machine.GetMembers(name).Where(static member => !IsGenerated(member)))
                 defects.Add(DefectKind.GeneratedNameCollision, member.FirstLocation(), name, machine.Name);

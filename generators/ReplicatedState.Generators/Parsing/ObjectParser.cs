@@ -15,6 +15,8 @@ namespace ReplicatedState.Generators.Parsing;
 /// </remarks>
 internal static class ObjectParser
 {
+    private const string SetsRequiredMembers = "System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute";
+
     /// <summary>Why no type of this kind can be encoded, or null.</summary>
     public static string? Refusal(INamedTypeSymbol type) => type switch
     {
@@ -54,10 +56,9 @@ internal static class ObjectParser
             return null;
         }
 
-        if (HidingMember(slots) is { } hidden)
+        if ((HidingMembers.Refusal(slots) ?? UnsetRequiredMember(type, slots)) is { } refusal)
         {
-            reason = $"has the member '{hidden.Name}', which hides that of {hidden.ContainingType.BaseType!.ToShortName()}, "
-                + "so only one of the two would be restored; rename one of them, or mark it [IgnoreMember]";
+            reason = refusal;
             return null;
         }
 
@@ -115,6 +116,7 @@ internal static class ObjectParser
             ? ForeignTypeWarning.Of(type, slots, types.Compilation)
             : HiddenFields.PropertyOfIgnoredField(type, slots)
                 ?? HiddenFields.ChangedIgnoredField(type)
+                ?? HidingMembers.Lost(type, slots, types.Compilation)
                 ?? PartialProperties.Lost(type, slots)
                 ?? CapturedParameters.Lost(type, slots)
                 ?? ForeignTypeWarning.OfBase(type, slots, types.Compilation))
@@ -179,13 +181,21 @@ internal static class ObjectParser
         return null;
     }
 
-    /// <summary>
-    /// A member that hides one of a base class without overriding it, so that only one of the two can be accessed by name.
-    /// </summary>
-    private static ISymbol? HidingMember(IReadOnlyList<ISymbol?> slots) => slots.OfType<ISymbol>()
-        .GroupBy(static slot => slot.Name)
-        .Select(static members => members.Skip(1).FirstOrDefault(static member => member is not IPropertySymbol { IsOverride: true }))
-        .FirstOrDefault(static member => member is not null);
+    /// <summary>C# lets nobody create the object without setting such a member.</summary>
+    private static string? UnsetRequiredMember(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots)
+    {
+        if (type.InstanceConstructors.Any(static constructor => constructor.HasAttribute(SetsRequiredMembers)))
+            return null;
+        for (INamedTypeSymbol? declaring = type; declaring is not null; declaring = declaring.BaseType)
+        {
+            if (declaring.GetMembers().FirstOrDefault(member =>
+                member is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }
+                && !slots.Any(slot => slot?.Name == member.Name)) is { } unset)
+                return $"has the required member '{unset.Name}', which isn't encoded; remove 'required'";
+        }
+
+        return null;
+    }
 
     /// <summary>
     /// A parameter of the primary constructor that no member carries. The whole type can use it like a field, and the other constructors
@@ -225,7 +235,7 @@ internal static class ObjectParser
         }
 
         bool isRequired = parameter is not null && slot is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }
-            && !constructor.HasAttribute("System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute");
+            && !constructor.HasAttribute(SetsRequiredMembers);
         ExpressionSyntax? initializer = parameter is null && RunsInitializers(constructor) ? MemberInitializer.Of(slot) : null;
         bool isFollowedByCode = constructor.Parameters.IsEmpty && MemberInitializer.IsFollowedByCode(constructor);
         string? text = initializer is null || isFollowedByCode ? null : MemberInitializer.TextOf(initializer);

@@ -12,6 +12,9 @@ namespace ReplicatedState.Generators.Parsing;
 /// </remarks>
 internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilation, CancellationToken cancellation)
 {
+    /// <summary>The reason to refuse a type for which <see cref="IsFileLocal"/> holds.</summary>
+    public const string FileLocal = "is visible only in its own file; declare it 'internal' instead of 'file'";
+
     private readonly Dictionary<string, int> _indexes = [];
     private readonly List<TypeModel> _table = [];
     private readonly List<string> _names = [];
@@ -138,6 +141,12 @@ internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilati
     private TypeModel? Parse(ITypeSymbol type, string name, int index, AttributeData? formatter, out string? reason)
     {
         reason = null;
+        if (IsFileLocal(type))
+        {
+            reason = FileLocal;
+            return null;
+        }
+
         if ((formatter ?? type.FindAttribute(KnownNames.MessagePackFormatter)) is { } custom)
             return FormatterParser.Parse(
                 type, name, Unique(type.Name + (formatter is null ? "" : "ByFormatter")), custom, this, out reason);
@@ -254,6 +263,9 @@ internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilati
         INamedTypeSymbol named => Containers(named).All(IsVisible) && named.TypeArguments.All(IsAccessibleToClients),
         _ => true,
     };
+
+    /// <summary>Whether only the file that declares a type can name it.</summary>
+    public static bool IsFileLocal(ITypeSymbol type) => Containers(type as INamedTypeSymbol).Any(static named => named.IsFileLocal);
 
     private static IEnumerable<INamedTypeSymbol> Containers(INamedTypeSymbol? type)
     {

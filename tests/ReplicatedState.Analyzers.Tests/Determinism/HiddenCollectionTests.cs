@@ -74,12 +74,15 @@ public sealed class HiddenCollectionTests
     [InlineData("class Base { public ISet<int> Ids { get; set; } = ⟦new SortedSet<int>()⟧; } class Team : Base;", "new()")]
     [InlineData("record Team(IReadOnlySet<int> Ids);", "new(⟦FrozenSet<int>.Empty⟧)")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦new HashSet<string>(StringComparer.OrdinalIgnoreCase)⟧)")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦ImmutableHashSet.Create(\"a\", \"b\")⟧)")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦FrozenSet.Create(\"a\", \"b\")⟧)")]
     public Task A_collection_within_an_object_of_the_state_is_reported(string type, string value) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1022", SourceWithTeam(type, value));
 
     [Theory]
     [InlineData("class Team { public ICollection<string> Names { get; set; } = []; }", "new() { Names = new List<string>() }")]
     [InlineData("record Team(IReadOnlyList<int> Ids);", "new(new int[9])")]
+    [InlineData("record Team(IReadOnlyCollection<int> Ids);", "new(ImmutableSortedSet.Create(1, 2))")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(new HashSet<string>(StringComparer.Ordinal))")]
     [InlineData("class Team(IList<int> ids) { public IList<int> Ids { get; } = [.. ids]; }", "new(new int[9])")]
     [InlineData("record Team(int Id) { [MessagePack.IgnoreMember] public IList<int> Spare { get; set; } = new int[9]; }", "new(1)")]

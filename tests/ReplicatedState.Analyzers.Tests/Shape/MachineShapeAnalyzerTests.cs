@@ -409,10 +409,18 @@ public sealed class MachineShapeAnalyzerTests
     [InlineData("SnapshotCodecs")]
     [InlineData("StateHashing")]
     [InlineData("JsonTable")]
+    [InlineData("ShopWire")]
     public Task RSM0017_names_of_generated_members_are_not_taken(string name) => ReportsAsync(
         "RSM0017",
         $"The generated code for the machine 'Shop' needs the name '{name}'; rename this declaration",
         Head + Command + $"private static void ⟦{name}⟧() {{ }} }}");
+
+    [Fact]
+    public Task RSM0017_the_name_of_an_overload_is_not_that_of_another_method() => ReportsAsync(
+        "RSM0017",
+        "The generated code for the machine 'Shop' needs the name 'PutManyCommand'; rename this declaration",
+        Head + Command + "[Command] public void Put(int one) { } [Command(Name = \"PutMany\")] public void Put(int[] many) { } "
+        + "[Command(Name = \"PutManyV2\")] public void ⟦PutMany⟧(long[] many) { } }");
 
     [Fact]
     public Task RSM0017_only_a_partial_client_interface_can_have_its_name() => ReportsAsync(

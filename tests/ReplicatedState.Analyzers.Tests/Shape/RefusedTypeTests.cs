@@ -85,6 +85,22 @@ public sealed class RefusedTypeTests
         + "public abstract void Serialize(ref MessagePackWriter writer, Order value, MessagePackSerializerOptions options); "
         + "public abstract Order Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options); }",
         "has the formatter F, which has neither an accessible constructor without parameters nor a static Instance")]
+    [InlineData(
+        "public sealed class Order { public int Id { get; set; } [IgnoreMember] public required string Display { get; init; } }",
+        "has the required member 'Display', which isn't encoded; remove 'required'")]
+    [InlineData(
+        "public class Item { public int Id { get; set; } public required int Twice { get => 2 * Id; set => Id = value / 2; } } "
+        + "public sealed class Order : Item;",
+        "has the required member 'Twice', which isn't encoded; remove 'required'")]
+    [InlineData(
+        "[Union(0, typeof(A))] public abstract class Order; file sealed class A : Order;",
+        "has the [Union] case A, which is visible only in its own file; declare it 'internal' instead of 'file'")]
+    [InlineData(
+        "[MessagePackFormatter(typeof(F))] public sealed class Order; "
+        + "file sealed class F : MessagePack.Formatters.IMessagePackFormatter<Order> { "
+        + "public void Serialize(ref MessagePackWriter writer, Order value, MessagePackSerializerOptions options) { } "
+        + "public Order Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => new(); }",
+        "has the formatter F, which is visible only in its own file; declare it 'internal' instead of 'file'")]
     public Task RSM0010_a_type_that_would_lose_data_is_reported(string type, string why) =>
         ReportsAsync(
             "RSM0010",

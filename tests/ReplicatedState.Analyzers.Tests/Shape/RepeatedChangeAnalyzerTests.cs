@@ -9,6 +9,8 @@ public sealed class RepeatedChangeAnalyzerTests
         public sealed partial class M { [State] private Thing? _thing; [Command] public void Put(Thing thing) => _thing = thing; }
         """;
 
+    private const string Item = "public class Item { public virtual int Price { get; set; } } ";
+
     private const string StateOnlyMachine = """
         [ReplicatedStateMachine("m")]
         public sealed partial class M { [State] private Thing? _thing; [Command] public void Renew() => _thing = new(); }
@@ -27,6 +29,8 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData(
         "[MessagePack.MessagePackObject] public sealed class Thing { [MessagePack.IgnoreMember] private int _next; "
         + "[MessagePack.Key(0)] public int Next { get => _next; ⟦set { this._next = value + 1; }⟧ } }")]
+    [InlineData(Item + "public sealed class Thing : Item { public override int Price ⟦=> base.Price * 2⟧; }")]
+    [InlineData(Item + "public sealed class Thing : Item { public override int Price { ⟦get { return base.Price - 1; }⟧ } }")]
     public Task Constructors_and_setters_that_add_to_their_value_are_reported(string type) =>
         Diagnosis.FindsAsync(new RepeatedChangeAnalyzer(), "RSM0025", $"{type}\n{Machine}");
 
@@ -45,6 +49,7 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData("public sealed record Thing(int A, int B) { public int Sum => A + B; }")]
     [InlineData(
         "public sealed class Thing { public Thing(List<string> items) { Items = [.. items]; } public List<string> Items { get; } }")]
+    [InlineData(Item + "public sealed class Thing : Item { public override int Price => Math.Max(base.Price, 1); }")]
     [InlineData("public sealed class Thing { public int Angle { get; set => field = value % 360; } }")]
     [InlineData(
         "public sealed class Thing { public int N { get; set { field = value; Label = $\"#{value}\"; } } "

@@ -40,6 +40,24 @@ public sealed class UnsavedFieldTests
     public Task A_parameter_that_is_stored_or_never_changes_is_not_reported(string types) => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} {types}");
 
+    [Theory]
+    [InlineData("public new int Id { get; set; }")]
+    [InlineData("public new int Id;")]
+    public Task An_ignored_member_that_hides_an_encoded_one_is_reported(string member) => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "Thing loses the member 'Id' of Base at every call and restart, because the ignored one of Thing hides it; rename the ignored one",
+        $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} "
+        + $"public class Base {{ public int Id {{ get; set; }} }} public class Thing : Base {{ [MessagePack.IgnoreMember] {member} }}");
+
+    [Theory]
+    [InlineData("public new int Id { get => base.Id; set => base.Id = value; }")]
+    [InlineData("[MessagePack.IgnoreMember] private new int Id { get; set; }")]
+    public Task A_hiding_member_that_leaves_the_encoded_one_reachable_is_not_reported(string member) => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(),
+        $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} "
+        + $"public class Base {{ public int Id {{ get; set; }} }} public class Thing : Base {{ {member} }}");
+
     [Fact]
     public Task A_parameter_of_the_machine_that_a_command_changes_is_reported() => Diagnosis.ReportsAsync(
         new MachineShapeAnalyzer(),

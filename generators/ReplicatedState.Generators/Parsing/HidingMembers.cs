@@ -1,0 +1,43 @@
+using System.Collections.Generic;
+using System.Linq;
+using Microsoft.CodeAnalysis;
+
+namespace ReplicatedState.Generators.Parsing;
+
+/// <summary>
+/// Finds members that hide an encoded one of a base class without overriding it. The generated code accesses members by name, so it
+/// reaches only one of the two. Each result is the end of a sentence that begins with the type; null if there is no such member.
+/// </summary>
+internal static class HidingMembers
+{
+    /// <summary>Finds two encoded members with one name.</summary>
+    public static string? Refusal(IReadOnlyList<ISymbol?> slots) => slots.OfType<ISymbol>()
+        .GroupBy(static slot => slot.Name)
+        .Select(static members => members.Skip(1).FirstOrDefault(static member => member is not IPropertySymbol { IsOverride: true }))
+        .FirstOrDefault(static member => member is not null) is { } hiding
+        ? $"has the member '{hiding.Name}', which hides that of {hiding.ContainingType.BaseType!.ToShortName()}, "
+            + "so only one of the two would be restored; rename one of them"
+        : null;
+
+    /// <summary>Finds an ignored member with a value of its own, which is encoded in place of the hidden one.</summary>
+    public static string? Lost(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots, Compilation compilation)
+    {
+        foreach (ISymbol slot in slots.OfType<ISymbol>())
+        {
+            for (INamedTypeSymbol? derived = type;
+                derived is not null && !SymbolEqualityComparer.Default.Equals(derived, slot.ContainingType);
+                derived = derived.BaseType)
+            {
+                if (derived.GetMembers(slot.Name).Any(member => HasOwnValue(member)
+                    && compilation.IsSymbolAccessibleWithin(member, compilation.Assembly)))
+                    return $"loses the member '{slot.Name}' of {slot.ContainingType.ToShortName()} at every call and restart, "
+                        + $"because the ignored one of {derived.ToShortName()} hides it; rename the ignored one";
+            }
+        }
+
+        return null;
+    }
+
+    private static bool HasOwnValue(ISymbol member) => member is IFieldSymbol { IsStatic: false }
+        || (member is IPropertySymbol { IsStatic: false, IsOverride: false, GetMethod: { } getter } && Accessors.IsAutomatic(getter));
+}
