@@ -16,12 +16,12 @@ internal static class ChangingCode
         && (IsComputed(code, "field")
             || (code.DescendantNodes().Any(IsFieldKeyword) && Results(code).Any(result => ReadsOthers(result, getter, members))));
 
-    /// <summary>The getter of an override, if it adds to the inherited value. A decoder stores the result as that value.</summary>
+    /// <summary>The getter of an override that adds to the inherited value, unless a setter of its own may undo that.</summary>
     public static SyntaxNode? AlteringOverride(PropertyDeclarationSyntax property) =>
         property.Modifiers.Any(SyntaxKind.OverrideKeyword)
         && ((SyntaxNode?)property.ExpressionBody ?? property.AccessorList?.Accessors.FirstOrDefault(IsGetter)) is { } getter
-        && getter.DescendantNodes().Any(static node => node is BaseExpressionSyntax)
-        && IsComputed(getter, property.Identifier.ValueText)
+        && property.AccessorList?.Accessors.Any(AddsToValue) != true
+        && IsComputed(getter, $"base.{property.Identifier.ValueText}")
             ? getter
             : null;
 
@@ -66,7 +66,8 @@ internal static class ChangingCode
             })
         && node.DescendantNodes().Any(part =>
             (part is IdentifierNameSyntax identifier && identifier.Identifier.ValueText == name)
-            || (name == "field" && part.ToString() == "field")));
+            || ((name == "field" || part is MemberAccessExpressionSyntax { Expression: BaseExpressionSyntax })
+                && part.ToString() == name)));
 
     private static bool IsGetter(AccessorDeclarationSyntax accessor) => accessor.IsKind(SyntaxKind.GetAccessorDeclaration);
 

@@ -92,7 +92,7 @@ internal sealed class SnapshotReception(
             files.DeleteOtherParts(offer.Group, offer.Position, offer.Sha256);
         }
 
-        if (running is null && space.IsLow && ReopenIfFitting(offer) is { } reopened)
+        if (running is null && ReopenIfFitting(offer) is { } reopened)
         {
             client.OnSnapshotOffered(offer.Position.Index);
             Begin(client, from, offer, reopened);
@@ -128,10 +128,7 @@ internal sealed class SnapshotReception(
         }
 
         SnapshotReceiver receiver = files.Receive(offer.Group, offer.Position, offer.Bytes, offer.Sha256);
-        long awaited = _incoming
-            .Where(other => node.Clock.MonotonicMs - other.HeardAtMs < SnapshotSender.GiveUpAfterMs)
-            .Sum(static other => MissingBytes(other.Receiver));
-        if (MissingBytes(receiver) + awaited > space.FreeBytes - space.LowBytes)
+        if (MissingBytes(receiver) + AwaitedBytes() > space.FreeBytes - space.LowBytes)
         {
             receiver.Dispose();
             RefuseTooLarge(from, offer);
@@ -153,6 +150,10 @@ internal sealed class SnapshotReception(
 
     private static long MissingBytes(SnapshotReceiver receiver) => receiver.SizeBytes - receiver.ReceivedBytes;
 
+    private long AwaitedBytes() => _incoming
+        .Where(other => node.Clock.MonotonicMs - other.HeardAtMs < SnapshotSender.GiveUpAfterMs)
+        .Sum(static other => MissingBytes(other.Receiver));
+
     private void Begin(ISnapshotClient client, RaftId from, in SnapshotMessage offer, SnapshotReceiver receiver)
     {
         var incoming = new Incoming(offer.Group, from, offer.Transfer, offer.Term, offer.ChunkBytes, offer.Position, receiver);
@@ -161,9 +162,10 @@ internal sealed class SnapshotReception(
     }
 
     /// <summary>A begun transfer that still fits goes on while space is low: its end frees the older snapshot and the log.</summary>
-    private bool StillFits(SnapshotReceiver receiver) => MissingBytes(receiver) <= space.FreeBytes / 2;
+    private bool StillFits(long missingBytes) => missingBytes <= space.FreeBytes / 2;
 
-    private string? WhyNoSpace(Incoming? running) => running is not null && StillFits(running.Receiver) ? null : space.Refusal;
+    private string? WhyNoSpace(Incoming? running) =>
+        running is not null && StillFits(MissingBytes(running.Receiver)) ? null : space.Refusal;
 
     /// <summary>An encrypted part can't be continued. Opening it frees its space.</summary>
     private SnapshotReceiver? ReopenIfFitting(in SnapshotMessage offer)
@@ -171,7 +173,7 @@ internal sealed class SnapshotReception(
         if (space.IsOverQuota || !files.HasPart(offer.Group, offer.Position, offer.Sha256))
             return null;
         SnapshotReceiver receiver = files.Receive(offer.Group, offer.Position, offer.Bytes, offer.Sha256);
-        if (receiver.ReceivedBytes > 0 && StillFits(receiver))
+        if (receiver.ReceivedBytes > 0 && StillFits(MissingBytes(receiver) + AwaitedBytes()))
             return receiver;
         receiver.Dispose();
         return null;

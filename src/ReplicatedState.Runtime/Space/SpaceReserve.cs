@@ -86,7 +86,7 @@ internal sealed class SpaceReserve(IDisk disk, IEntropy entropy, string path)
         return freed;
     }
 
-    /// <summary>Only a write shows a quota. The trial is cut off again, because a refused start may be repeated for days.</summary>
+    /// <summary>Only a write shows a quota. What exceeds the size is cut off, because a refused start may be repeated for days.</summary>
     private void TryWriting(long sizeBytes)
     {
         Grow(Bytes + Math.Min(TrialBytes, sizeBytes));

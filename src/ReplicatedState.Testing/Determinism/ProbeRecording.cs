@@ -20,6 +20,12 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
 
     public IReadOnlyList<ProbeCall> Calls => _calls;
 
+    /// <summary>Whether a repeated idempotency key is executed again, as in the golden files of earlier releases.</summary>
+    public bool IgnoresKeys { get; init; }
+
+    /// <summary>Whether a command was executed under an idempotency key.</summary>
+    public bool HasKeys => _keyed.Count > 0;
+
     /// <summary>
     /// Fires the timers that are still set, and those that they set in turn, so that the commands of timers are probed too. There is a
     /// limit, because a machine may always set another one.
@@ -68,7 +74,7 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
                 byte[] Run() => !isQuery && BatchFormat.IsBatch(new MessagePackReader(call))
                     ? BatchExecution.Run(call, (command, _) => ExecuteOne(command.ToArray(), isQuery: false, inPages: false))
                     : ExecuteOne(call, isQuery, inPages);
-                if (key is null)
+                if (key is null || IgnoresKeys)
                     return ValueTask.FromResult(ReplyBuffer.Copy(Run()));
                 if (!_keyed.TryGetValue(key, out InMemoryReply? reply))
                     _keyed.Add(key, reply = InMemoryReply.Of(Run));

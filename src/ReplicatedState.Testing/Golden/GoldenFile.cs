@@ -9,8 +9,13 @@ namespace ReplicatedState.Testing.Golden;
 /// </summary>
 internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCommand> Commands, byte[] Snapshot, UInt128 StateHash)
 {
+    private const string KeysLine = "keys once";
+
     /// <summary>The hash of the events and timers after each command; null in a file of a release that didn't write it.</summary>
     public UInt128? EffectsHash { get; init; }
+
+    /// <summary>Whether its calls have idempotency keys that were honoured. Earlier releases recorded each repetition.</summary>
+    public bool SkipsRepeatedKeys { get; init; }
 
     /// <summary>The files of older versions that existed when this one was written, and what their migration to its version gave.</summary>
     public IReadOnlyList<GoldenMigration> Migrations { get; init; } = [];
@@ -59,6 +64,8 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         text.Append(CultureInfo.InvariantCulture, $"state {StateHash:X32}\n");
         if (EffectsHash is { } effects)
             text.Append(CultureInfo.InvariantCulture, $"effects {effects:X32}\n");
+        if (SkipsRepeatedKeys)
+            text.Append(KeysLine).Append('\n');
         foreach (GoldenMigration migration in Migrations)
             text.Append(CultureInfo.InvariantCulture, $"migrated {migration.Hash:X32} {migration.File}\n");
         return text.ToString();
@@ -109,17 +116,19 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         }
 
         byte[] snapshot = Convert.FromHexString(After("snapshot", lines[at]));
+        string[] rest = [.. lines.Skip(at + 3).Select(static line => line.Trim())];
         return new GoldenFile(version, level, commands, snapshot, HashAfter("state", lines[at + 1]))
         {
             EffectsHash = string.IsNullOrWhiteSpace(lines.ElementAtOrDefault(at + 2)) ? null : HashAfter("effects", lines[at + 2]),
-            Migrations = [.. lines.Skip(at + 3).Where(static line => !string.IsNullOrWhiteSpace(line)).Select(ParseMigration)],
+            SkipsRepeatedKeys = rest.Contains(KeysLine),
+            Migrations = [.. rest.Except(["", KeysLine]).Select(ParseMigration)],
         };
     }
 
     private static GoldenMigration ParseMigration(string line)
     {
         string[] words = After("migrated", line).Split(' ', 2);
-        return new GoldenMigration(words[1].TrimEnd(), UInt128.Parse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        return new GoldenMigration(words[1], UInt128.Parse(words[0], NumberStyles.HexNumber, CultureInfo.InvariantCulture));
     }
 
     private static UInt128 HashAfter(string keyword, string line) =>

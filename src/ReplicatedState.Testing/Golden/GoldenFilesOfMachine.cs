@@ -43,12 +43,17 @@ public sealed class GoldenFiles<TMachine>
         ArgumentNullException.ThrowIfNull(calls);
         string path = Path.Combine(_directory, $"v{_definition.Manifest.Version}", name + ".golden");
         bool writes = Writes ?? Environment.GetEnvironmentVariable(Switch) == "1";
-        int level = !writes && GoldenFile.Exists(path) ? GoldenFile.Read(path).Level : BehaviorLevels.Newest;
-        var recording = new ProbeRecording(_definition, level);
+        GoldenFile? kept = !writes && GoldenFile.Exists(path) ? GoldenFile.Read(path) : null;
+        int level = kept?.Level ?? BehaviorLevels.Newest;
+        var recording = new ProbeRecording(_definition, level) { IgnoresKeys = kept is { SkipsRepeatedKeys: false } };
         await calls((TClient)TMachine.CreateClient(new ProbeChannel(recording))).ConfigureAwait(false);
         GoldenFile written = Record(recording.Calls, level);
         if (writes)
-            await GoldenFile.WriteAsync(path, written with { Migrations = MigrateOlderFiles() }).ConfigureAwait(false);
+        {
+            written = written with { SkipsRepeatedKeys = recording.HasKeys, Migrations = MigrateOlderFiles() };
+            await GoldenFile.WriteAsync(path, written).ConfigureAwait(false);
+        }
+
         if (!GoldenFile.Exists(path))
             throw new GoldenFileException($"There is no {path}; write it with {Switch}=1.");
         if (GoldenFile.Read(path).FirstDifference(written) is { } difference)
@@ -114,7 +119,7 @@ public sealed class GoldenFiles<TMachine>
             if (!GoldenFile.Exists(path) || GoldenFile.Read(path).Version < _definition.Manifest.OldestVersion)
                 continue;
             if (Use(path, older => HashAfterMigration(older, file.Version)) != hash)
-                return $"the migration of {name} to version {file.Version} gives another state or other timers than it did";
+                return $"the migration of {name} to version {file.Version} gives another state, or other events or timers, than it did";
         }
 
         return null;
@@ -124,9 +129,14 @@ public sealed class GoldenFiles<TMachine>
     {
         MachineReplica replica = Execute(file.Commands, file.Version, file.Level, out _, out _);
         (ulong index, long nowMs) = file.Commands is [.., var last] ? (last.Index, last.NowMs) : (0, VirtualClock.StartWallMs);
+        UInt128 effects = 0;
         for (int version = file.Version + 1; version <= target; version++)
+        {
             replica.Migrate(version, ProbeRecording.StampOf(++index, nowMs, timer: null, version, file.Level));
-        return replica.Machine.ComputeStateHash(target) ^ replica.ComputeEffectsHash();
+            effects = (effects * 31) + replica.ComputeEffectsHash();
+        }
+
+        return replica.Machine.ComputeStateHash(target) ^ effects;
     }
 
     private GoldenFile Record(IReadOnlyList<ProbeCall> calls, int level)

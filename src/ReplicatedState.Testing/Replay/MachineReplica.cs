@@ -21,7 +21,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
     /// <summary>The timers that its commands have set.</summary>
     public TimerQueue Timers => Effects.Timers;
 
-    /// <summary>The encoded events of the last command.</summary>
+    /// <summary>The encoded events of the last command or migration.</summary>
     public byte[] LastEvents { get; private set; } = [];
 
     /// <summary>The exception of the last call; null if it threw none.</summary>
@@ -53,6 +53,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
     {
         _context.Begin(stamp);
         Effects.Machine = StateMigration.Run(definition, Machine, version, _context);
+        LastEvents = Effects.Events.Emitted.ToArray();
         Effects.Commit(stamp.Index, stamp.Now.ToUnixTimeMilliseconds());
     }
 

@@ -50,6 +50,9 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData(
         "public sealed class Thing { public Thing(List<string> items) { Items = [.. items]; } public List<string> Items { get; } }")]
     [InlineData(Item + "public sealed class Thing : Item { public override int Price => Math.Max(base.Price, 1); }")]
+    [InlineData(
+        Item + "public sealed class Thing : Item { public override int Price => Math.Max(base.Price, Limits.Price * 2); } "
+        + "public static class Limits { public const int Price = 1; }")]
     [InlineData("public sealed class Thing { public int Angle { get; set => field = value % 360; } }")]
     [InlineData(
         "public sealed class Thing { public int N { get; set { field = value; Label = $\"#{value}\"; } } "

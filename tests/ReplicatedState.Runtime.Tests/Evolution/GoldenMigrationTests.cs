@@ -35,6 +35,39 @@ public sealed class GoldenMigrationTests : IAsyncLifetime
         StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_migration_that_emits_another_event_fails_the_check()
+    {
+        string folder = Path.Combine(_folder, "reminders");
+        await new GoldenFiles<Reminders>(folder) { Writes = true }.KeepAsync("set", (IRemindersClient one) => one.SetAsync().AsTask());
+        var second = new GoldenFiles<MigratedReminders>(folder) { Writes = true };
+        await second.KeepAsync("set", (IMigratedRemindersClient two) => two.SetAsync().AsTask());
+        second.AssertUnderstood();
+
+        MigratedReminders.Announced++;
+
+        Assert.Contains("other events", Assert.Throws<GoldenFileException>(second.AssertUnderstood).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_repeated_idempotency_key_is_skipped_unless_the_file_of_an_earlier_release_has_it_twice(bool isOfThisRelease)
+    {
+        static async Task BookTwiceAsync(First.ILedgerClient ledger, int expected)
+        {
+            await ledger.BookAsync("ada", 1);
+            Assert.Equal(expected, await ledger.BookAsync("ada", 1));
+        }
+
+        int total = isOfThisRelease ? 1 : 2;
+        await new GoldenFiles<First.Ledger>(_folder) { Writes = true }.KeepAsync(
+            "keys", (First.ILedgerClient ledger) => BookTwiceAsync(isOfThisRelease ? ledger.WithIdempotencyKey("k") : ledger, total));
+
+        await new GoldenFiles<First.Ledger>(_folder) { Writes = false }.KeepAsync(
+            "keys", (First.ILedgerClient ledger) => BookTwiceAsync(ledger.WithIdempotencyKey("k"), total));
+    }
+
+    [Fact]
     public void The_file_of_a_dropped_version_may_be_deleted()
     {
         Directory.Delete(Path.Combine(_folder, "v1"), recursive: true);
@@ -88,4 +121,28 @@ public sealed partial class RoundingLedger
         foreach ((string account, int cents) in _cents)
             _amounts.Add(account, cents / 100);
     }
+}
+
+/// <summary>Version 2 of the reminders, with a migration that a test can change.</summary>
+[ReplicatedStateMachine("reminders", Version = 2)]
+[Emits<int>(Name = "Set")]
+public sealed partial class MigratedReminders
+{
+    [State] private int _set;
+
+    public static int Announced { get; set; }
+
+    [Command]
+    public void Set(CommandContext context)
+    {
+        context.Schedule(TimeSpan.FromHours(1), MigratedRemindersCommands.Ring());
+        context.Emit(++_set);
+    }
+
+    [Command]
+    public void Ring() => _set--;
+
+    [Migrate(1, 2)]
+    [DeterministicSafe("the static value stands for a change of the source")]
+    private void Announce(CommandContext context) => context.Emit(_set + Announced);
 }

@@ -85,7 +85,7 @@ public sealed class SpaceTests
     }
 
     [Fact]
-    public void Refused_starts_do_not_grow_the_reserve()
+    public void Refused_starts_do_not_grow_the_reserve_beyond_its_size()
     {
         var cluster = new TestCluster(1);
         TestNode node = cluster.Nodes[0];

@@ -168,8 +168,10 @@ public sealed class SnapshotSpaceTests
         Assert.True(straggler.Running!.Status.IsSpaceLow);
     }
 
-    [Fact]
-    public void A_node_that_restarts_with_low_space_finishes_a_transfer_whose_rest_fits()
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(1)]
+    public void A_node_that_restarts_near_the_mark_of_low_space_finishes_a_transfer_whose_rest_fits(int aboveMark)
     {
         TestCluster cluster = WithStraggler(out TestNode straggler);
         var observer = new TransferObserver(cluster);
@@ -177,13 +179,13 @@ public sealed class SnapshotSpaceTests
         cluster.RunUntil(() =>
             observer.Seen.Exists(static seen => seen.Message is { Kind: SnapshotMessageKind.Progress, Bytes: > 12_000 }));
         straggler.Kill();
-        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = 2 * StateBytes } };
-        straggler.Space.Free = StateBytes;
+        straggler.Options = straggler.Options with { Storage = straggler.Options.Storage with { LowSpaceBytes = StateBytes } };
+        straggler.Space.Free = StateBytes + aboveMark;
 
         straggler.Start();
 
         cluster.RunUntil(() => Machines.Any(machine => straggler.Group(machine)?.SnapshotsInstalled > 0), withinMs: 60_000);
-        Assert.True(straggler.Running!.Status.IsSpaceLow);
+        Assert.Equal(aboveMark < 0, straggler.Running!.Status.IsSpaceLow);
     }
 
     private static IEnumerable<string> PartsOf(TestNode node) => Machines

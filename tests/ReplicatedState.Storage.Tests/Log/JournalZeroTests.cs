@@ -36,12 +36,20 @@ public sealed class JournalZeroTests : IDisposable
 
     /// <summary>A service manager repeats a start that is refused after the log has opened.</summary>
     [Fact]
-    public void A_store_that_is_only_opened_and_closed_leaves_no_zeros()
+    public void A_store_that_is_only_opened_and_closed_piles_up_no_segments()
     {
+        using (JournalLogStore store = JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory))
+        {
+            store.Write(Group, HardState(1, 0, 0));
+            Write(store, 100);
+        }
+
         for (int start = 0; start < 10; start++)
             JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory).Dispose();
 
-        Assert.InRange(Bytes(), 1, 4096);
+        Assert.Equal(2, Directory.GetFiles(_directory, "*.journal").Length);
+        using JournalLogStore again = JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory);
+        Assert.Equal((1UL, 1UL), (again.Load(Group).HardState.Term, again.Load(Group).LastIndex));
     }
 
     private void Write(JournalLogStore store, int bytes)

@@ -12,7 +12,9 @@ public sealed partial class JournalLogStore
     private const int DroppedPerTurn = 2;
 
     private long _writtenSinceMove;
-    private long _endAtOpen;
+
+    /// <summary>Where this run's first segment ends while it holds nothing of its own; null if it began with copied records.</summary>
+    private long? _unusedEnd;
 
     /// <inheritdoc/>
     public bool Maintain()
@@ -154,13 +156,10 @@ public sealed partial class JournalLogStore
         {
             try
             {
-                bool isUnused = _writer.Active.Number == _firstOfRun && _writer.Active.End == _endAtOpen;
-                if (BeginBatch())
+                // The next start replaces a segment of one batch. A refused start never gets to the maintenance that would drop it.
+                bool isUnused = _writer.Active.Number == _firstOfRun && _writer.Active.End == _unusedEnd;
+                if (!isUnused && BeginBatch())
                     _writer.WriteOut();
-
-                // A start that is refused may be repeated for days, and never gets to the maintenance that would drop its segment.
-                if (isUnused)
-                    _writer.CutZeros();
             }
             catch (Exception error)
             {

@@ -75,7 +75,7 @@ public sealed partial class JournalLogStore
 
         Sync();
         RemoveLeftovers(files, oldest);
-        _endAtOpen = _writer.Active.End;
+        _unusedEnd = recovery.LastBatchRecords == 0 ? _writer.Active.End : null;
     }
 
     /// <summary>Deletes segments that were being dropped when the power failed, and those whose start is incomplete.</summary>

@@ -108,9 +108,6 @@ internal sealed class JournalWriter(IDisk disk, string directory, JournalLogStor
         return true;
     }
 
-    /// <summary>Frees the zeros behind the last record, which has been written out.</summary>
-    public void CutZeros() => Active.File.SetLength(_filledTo = Active.End);
-
     /// <summary>Makes everything that was written out durable. The lock isn't held, so readers continue.</summary>
     public void SyncData()
     {
