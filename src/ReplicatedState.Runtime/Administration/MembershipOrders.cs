@@ -29,7 +29,9 @@ internal sealed class MembershipOrders(
         SystemState cluster = view.State;
         if (cluster.ClusterId is null)
             return null;
-        open.IsProposed &= open.CheckedAt == cluster.MembershipIndex; // its entry may have been lost, and another change made
+
+        // Its entry may have been lost, and another change made, or a voter lost under another leader.
+        open.IsProposed &= open.CheckedAt == cluster.MembershipIndex && open.Term == system.Status.Term;
         string name = open.Order.Member ?? "";
         Member? member = cluster.MemberNamed(name);
         try
@@ -207,7 +209,7 @@ internal sealed class MembershipOrders(
         if (nowMs < open.RepeatAtMs)
             return;
         open.IsBegun = open.IsProposed = true;
-        open.CheckedAt = cluster.MembershipIndex;
+        (open.CheckedAt, open.Term) = (cluster.MembershipIndex, system.Status.Term);
         open.RepeatAtMs = nowMs + RepeatAfterMs;
         _proposed = (cluster.MembershipIndex, nowMs + (2 * RepeatAfterMs));
         system.Shard.Post(ShardMail.Propose(system, Founding.Encode(command)));

@@ -31,6 +31,9 @@ internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Acti
     /// <summary>A change of members: the <c>MembershipIndex</c> of the records against which it was checked.</summary>
     public ulong CheckedAt { get; set; }
 
+    /// <summary>A change of members, CompareStates: the term in which this node last proposed it.</summary>
+    public ulong Term { get; set; }
+
     /// <summary>The leader that it was passed on to.</summary>
     public RaftId PassedTo { get; set; }
 

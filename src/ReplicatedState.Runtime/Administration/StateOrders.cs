@@ -11,6 +11,9 @@ internal sealed class StateOrders(NodeContext node, SupervisorQueue supervisor)
     /// <summary>Orders the hashes, and waits until every member has reported its hash or is known not to be trusted.</summary>
     public AdministrationOutcome? Advance(OpenOrder open, GroupReplica replica, GroupStatus status, long nowMs)
     {
+        // Another leader may have truncated the log below the index that the order waits for.
+        if (open.Term != status.Term)
+            (open.Term, open.HashOrders, open.RepeatAtMs, open.Obstacle) = (status.Term, 0, 0, null);
         if (open.Obstacle is { } refused)
             return refused;
         if (status.StateComparison is { } comparison && open.HashOrders > 0 && comparison.Index > open.SnapshotIndex)

@@ -128,7 +128,37 @@ public sealed class RemovalGuardTests
         down.Kill();
         cluster.RunFor(1_000);
 
-        // The transfer drops the entry, and the order doesn't reach the next leader.
+        TestNode.Order dropped = RemoveDuringTransfer(cluster, first, next);
+        Done(cluster, next.Administer(AdministrationAction.RemoveMember, removed.Name));
+        Done(cluster, next.Administer(AdministrationAction.TransferLeadership, first.Name, group: SystemMachine.MachineName));
+        cluster.RunUntil(() => dropped.Outcome is not null);
+
+        Assert.Equal(3, VotersOf(cluster, TestCluster.Machine));
+        Add(cluster, "a", 1);
+    }
+
+    [Fact]
+    public void A_removal_whose_entry_was_lost_is_checked_again_if_a_voter_has_died_under_another_leader()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode first = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        Done(cluster, first.Administer(AdministrationAction.TransferLeadership, first.Name));
+        TestNode[] others = [.. cluster.Nodes.Where(node => node != first)];
+        (TestNode next, TestNode down) = (others[0], others[1]);
+        TestNode.Order dropped = RemoveDuringTransfer(cluster, first, next);
+
+        down.Kill();
+        cluster.RunFor(1_000);
+        Done(cluster, next.Administer(AdministrationAction.TransferLeadership, first.Name, group: SystemMachine.MachineName));
+        cluster.RunUntil(() => dropped.Outcome is not null, withinMs: 60_000);
+
+        Assert.Equal(MemberStanding.Voter, first.Running!.RunningParts.View.State.MemberNamed(next.Name)!.Standing);
+        Add(cluster, "a", 1);
+    }
+
+    /// <summary>The transfer drops the entry, and the order doesn't reach the next leader.</summary>
+    private static TestNode.Order RemoveDuringTransfer(TestCluster cluster, TestNode first, TestNode next)
+    {
         cluster.Network.Judge = static (_, _, _, frame) =>
             FrameHeader.Open(new(frame.ToArray()), int.MaxValue, out _).Kind == FrameKind.Administration
                 ? FrameFate.Lost
@@ -141,11 +171,6 @@ public sealed class RemovalGuardTests
         });
         TestNode.Order dropped = first.Administer(AdministrationAction.RemoveMember, next.Name);
         cluster.RunUntil(() => next.Leads(SystemMachine.MachineName));
-        Done(cluster, next.Administer(AdministrationAction.RemoveMember, removed.Name));
-        Done(cluster, next.Administer(AdministrationAction.TransferLeadership, first.Name, group: SystemMachine.MachineName));
-        cluster.RunUntil(() => dropped.Outcome is not null);
-
-        Assert.Equal(3, VotersOf(cluster, TestCluster.Machine));
-        Add(cluster, "a", 1);
+        return dropped;
     }
 }

@@ -3,6 +3,9 @@ using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
+using ReplicatedState.Runtime.Wire;
+using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Distrust;
 
@@ -161,6 +164,62 @@ public sealed class StateComparisonTests : IDisposable
 
         Assert.Equal((AdministrationStatus.Done, before + 1), (order.Outcome!.Status, cluster.Leader.Inspect().LastIndex));
     }
+
+    [Fact]
+    public void A_learner_in_doubt_that_gets_a_snapshot_behind_the_last_hash_is_compared_again()
+    {
+        var cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        TestNode leader = cluster.Leader;
+        TestNode learner = cluster.AddNewcomer();
+        learner.Machines = [new MachineRegistration(TestCluster.Machine, StateMachineDefinition.Of<DivergingTally>())];
+        learner.Start();
+        cluster.Await(leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true));
+        cluster.RunUntil(() => cluster.IsSettled);
+        DivergingTally.HiddenDivergence = 1;
+        Add(cluster);
+        cluster.RunFor(200);
+        Reset();
+        Lose(cluster, FrameKind.Report, from => from != learner.Address);
+        leader.Carry(GroupOperationKind.CompareStates);
+        cluster.RunUntil(() => learner.Group()!.Quarantine is not null);
+        cluster.Network.Isolate(learner.Address, cluster.Nodes.Select(static node => node.Address));
+        cluster.Network.Judge = null;
+        cluster.RunFor(5_000);
+        leader.Carry(GroupOperationKind.CompareStates);
+        cluster.RunFor(1_000);
+        Add(cluster);
+        cluster.Snapshot(leader);
+
+        cluster.Network.Heal();
+
+        cluster.RunUntil(() => learner.Group() is { SnapshotsInstalled: 1, Quarantine: null });
+        Assert.Equal(0, learner.Group()!.Activity.Quarantines);
+    }
+
+    [Fact]
+    public void A_comparison_whose_entry_was_truncated_is_ordered_again_when_its_node_leads_again()
+    {
+        var cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { CheckQuorum = false });
+        TestNode first = cluster.Leader;
+        Lose(cluster, FrameKind.Administration, static _ => true);
+        cluster.Network.Isolate(first.Address, cluster.Nodes.Select(static node => node.Address));
+        for (int i = 0; i < 20; i++)
+            first.Command(Tally.Add("a", 1));
+        cluster.RunFor(100);
+        TestNode.Order order = first.Administer(AdministrationAction.CompareStates, group: TestCluster.Machine, timeoutMs: 15_000);
+        cluster.RunUntil(() => cluster.Nodes.Exists(node => node != first && node.Leads()));
+        cluster.Network.Heal();
+        cluster.RunUntil(() => !first.Leads() && cluster.IsSettled);
+
+        DivergingCluster.MakeLeader(cluster, first);
+
+        cluster.RunUntil(() => order.Outcome is not null);
+        Assert.Equal(AdministrationStatus.Done, order.Outcome!.Status);
+    }
+
+    private static void Lose(TestCluster cluster, FrameKind kind, Predicate<string> isFrom) =>
+        cluster.Network.Judge = (from, _, _, frame) =>
+            isFrom(from) && FrameHeader.Open(new(frame.ToArray()), int.MaxValue, out _).Kind == kind ? FrameFate.Lost : FrameFate.Arrives;
 
     private static void Add(TestCluster cluster)
     {

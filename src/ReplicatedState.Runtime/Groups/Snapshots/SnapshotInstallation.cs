@@ -121,6 +121,7 @@ internal sealed class SnapshotInstallation(
 
         _install = null;
         apply.IsSuspended = false;
+        apply.AwaitsStateHash = false; // a hash of the new state would have an index that the leader never compares
         SnapshotMeta meta = install.Meta;
         if (restored.Machine is { } state)
             machine.Fill(state);

@@ -22,8 +22,8 @@ internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReport
     public void OnLeaderChanged() => _repetitions = 0;
 
     /// <summary>
-    /// Orders another hash if a voter that is up hasn't reported the last one: it may have begun behind that index. The pauses double,
-    /// because it may only be slow, and has to hash for every order.
+    /// Orders another hash if a voter, or a learner in doubt, is up and hasn't reported the last one: it may have begun behind that index.
+    /// The pauses double, because it may only be slow, and has to hash for every order.
     /// </summary>
     public void RepeatIfMissed(Configuration members, long nowMs)
     {
@@ -33,11 +33,12 @@ internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReport
         Propose();
     }
 
-    private bool IsMissed(Configuration members, long nowMs) => own.State.Index == 0 || members.Voters.Union(members.OutgoingVoters).Any(
-        voter => voter != core.Status.Leader
-            && reports.IsTrusted(voter)
-            && reports.IsAround(voter, nowMs)
-            && reports.Of(voter).State.Index < own.State.Index);
+    private bool IsMissed(Configuration members, long nowMs) => own.State.Index == 0 || members.Members().Any(
+        member => member != core.Status.Leader
+            && (members.IsVoter(member) || reports.DoubtsItsState(member))
+            && reports.IsTrusted(member)
+            && reports.IsAround(member, nowMs)
+            && reports.Of(member).State.Index < own.State.Index);
 
     private void Propose()
     {
