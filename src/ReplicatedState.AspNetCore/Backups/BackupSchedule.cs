@@ -2,6 +2,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
@@ -152,7 +153,7 @@ internal sealed partial class BackupSchedule(
 
     /// <summary>A restored node that has met an old member isn't ready, but it leads, and its own clients go on writing.</summary>
     private static bool GetsWrites(NodeStatus status) => status.WaitReason is null
-        ? status.Groups.All(static group => !group.Leader.IsNone)
+        ? status.Groups.All(GroupSelection.HasLeader)
         : !status.IsSuperseded && status.Groups.All(static group => group.Role == RaftRole.Leader);
 
     private bool IsDue()

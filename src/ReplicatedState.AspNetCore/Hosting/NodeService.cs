@@ -5,6 +5,7 @@ using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.AspNetCore.Service;
+using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
@@ -175,7 +176,7 @@ internal sealed partial class NodeService(
     private bool HasLeaders() =>
         node.Status is { State: NodeState.Running } status
         && status.Groups.Count > 0
-        && status.Groups.All(static group => !group.Leader.IsNone);
+        && status.Groups.All(GroupSelection.HasLeader);
 
     private Task StopNodeAsync()
     {

@@ -15,13 +15,16 @@ internal static class GroupSelection
         return machines.Length == 1 ? machines[0] : groups.Count > 0 ? groups[0] : null;
     }
 
+    /// <summary>Whether this node leads the group or hears its leader. One that never campaigns names its last leader for ever.</summary>
+    public static bool HasLeader(GroupStatus group) => group.Role == RaftRole.Leader || (!group.Leader.IsNone && !group.IsLeaderSilent);
+
     /// <summary>
     /// Whether the group has a quorum. A leader counts the voters that have answered recently; other nodes must hear a leader.
     /// </summary>
     public static bool HasQuorum(GroupStatus group)
     {
         if (group.Role != RaftRole.Leader)
-            return !group.Leader.IsNone && !group.IsLeaderSilent;
+            return HasLeader(group);
         return group.Configuration.HasQuorum(voter => group.Peers.All(peer => peer.Id != voter || peer.RecentlyActive));
     }
 

@@ -60,7 +60,7 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
     /// <summary>Names the first group without a known leader; null if there is none.</summary>
     public static string? NoLeaderOf(NodeStatus status) =>
         status.Groups.Count == 0 ? "No leader is known."
-        : status.Groups.FirstOrDefault(static group => group.LeaderName is null) is { } lacking
+        : status.Groups.FirstOrDefault(static group => group.LeaderName is null || !GroupSelection.HasLeader(group)) is { } lacking
             ? $"No leader is known for group '{lacking.Name}'."
         : null;
 

@@ -49,14 +49,17 @@ internal static class EncodingRule
     /// <param name="others">The other voters.</param>
     /// <param name="voters">How many voters the group has.</param>
     /// <param name="leader">The leader of the group; <see cref="RaftId.None"/> if it isn't known.</param>
-    public static EncodingJudgement Judge(in MachineVersion own, IReadOnlyList<EncodingWitness> others, int voters, RaftId leader)
+    /// <param name="isVoter">False for a learner. The voters don't count it, so it must not count itself.</param>
+    public static EncodingJudgement Judge(
+        in MachineVersion own, IReadOnlyList<EncodingWitness> others, int voters, RaftId leader, bool isVoter = true)
     {
+        int self = isVoter ? 1 : 0;
         ulong hash = own.EncodingHash;
         EncodingWitness[] differing = [.. others.Where(other => other.Machine.EncodingHash != hash)];
         EncodingWitness[] equal = [.. others.Where(other => other.Machine.EncodingHash == hash)];
         EncodingWitness leading = differing.FirstOrDefault(other => other.Node == leader);
         (int Established, int All) with = Weigh(equal.Where(static other => other.IsConnected));
-        with = (with.Established + (own.IsEstablished ? 1 : 0), with.All + 1);
+        with = (with.Established + (own.IsEstablished ? self : 0), with.All + self);
         if (own.IsEstablished)
         {
             (int Established, int All) against = Strongest(differing.Where(static other => other.IsConnected));
@@ -73,7 +76,7 @@ internal static class EncodingRule
             return EncodingJudgement.Halts;
         if (leader.IsNone)
             return EncodingJudgement.Open;
-        return !isEstablishedElsewhere && !leading.Node.IsNone && 2 * (equal.Length + 1) <= voters
+        return !isEstablishedElsewhere && !leading.Node.IsNone && 2 * (equal.Length + self) <= voters
             ? EncodingJudgement.Halts
             : EncodingJudgement.Runs;
     }

@@ -38,6 +38,26 @@ public sealed class StopTests
         Assert.Contains(restarted.Log.Messages.Skip(logged), static line => line.Contains("this leader transfers leadership"));
     }
 
+    /// <summary>Such a node, like a learner, goes on naming its last leader.</summary>
+    [Fact]
+    public async Task A_node_that_never_campaigns_notices_its_lost_leader_and_refuses_its_calls_when_it_stops()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        ObservedNode left = trio.Nodes[2];
+        left.Get<InProcess.InProcessClient>().Options.CallTimeout = TimeSpan.FromHours(1);
+        await trio.Nodes[1].StopAsync();
+        trio.Leader.Get<ReplicatedNode>().Dispose();
+        await left.HoldsAsync(
+            "the failed check", async () => (await left.GetAsync("health/detailed")).Text.Contains("No leader is known for group"));
+        Assert.Contains(left.Get<ReplicatedNode>().Status.Groups, static group => !group.Leader.IsNone);
+        Task underWay = left.Stock.PutAsync(1).AsTask();
+
+        await left.Get<IEnumerable<IHostedService>>().OfType<Hosting.NodeService>().Single().StoppingAsync(default);
+
+        await Assert.ThrowsAnyAsync<ConsensusException>(() => underWay.WaitAsync(Eventually.Patience));
+    }
+
     [Fact]
     public async Task A_backup_target_that_hangs_does_not_hold_the_stop()
     {

@@ -1,6 +1,8 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Runtime.Tests.Recovery;
 using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Encodings;
@@ -201,6 +203,36 @@ public sealed class EncodingConflictTests
             Install<NetAndTax>(cluster, node);
         Fill(cluster);
         cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
+    public void A_learner_that_missed_an_upgrade_does_not_count_itself_against_the_only_upgraded_voter_that_is_up()
+    {
+        TestCluster cluster = Formed(3);
+        TestNode learner = cluster.AddNewcomer();
+        learner.Start();
+        cluster.Await(cluster.Leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true));
+        Fill(cluster);
+        cluster.RunUntil(() => learner.Group()?.Applied == cluster.Leader.Group()!.Applied);
+        cluster.RunFor(1_000);
+        cluster.Nodes.ForEach(static node => node.Kill());
+        (TestNode upgraded, TestNode lost, TestNode missed) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        Install<EightMembers>(cluster, upgraded);
+        Install<EightMembers>(cluster, lost);
+        Fill(cluster);
+        missed.Start();
+        cluster.RunUntil(() => missed.Group()?.HaltReason is not null);
+        lost.Kill();
+        Fill(cluster);
+
+        cluster.Network.Isolate(learner.Address, [upgraded.Address]); // it hears the voter with its own binary first
+        learner.Start();
+        cluster.RunFor(1_000);
+        cluster.Network.Heal();
+        cluster.RunFor(10_000);
+
+        Assert.Null(upgraded.Group()!.HaltReason);
+        Assert.Contains("has 7 members here and 8", learner.Group()!.HaltReason, StringComparison.Ordinal);
     }
 
     private static TestCluster Formed(int size) => TestCluster.Formed(size, raft: Raft, machines: ShapedTally<SevenMembers>.Machines);

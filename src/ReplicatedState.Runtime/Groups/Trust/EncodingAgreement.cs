@@ -73,7 +73,8 @@ internal sealed class EncodingAgreement(
         if (by == _judgedBy && !(_awaitsOthers && nowMs >= _patienceMs))
             return;
         _judgedBy = by;
-        int heard = 1;
+        bool isVoter = members.IsVoter(node.Identity.RaftId);
+        int heard = isVoter ? 1 : 0;
         var others = new List<EncodingWitness>();
         foreach (Greeting member in handshake.Heard.Latest)
         {
@@ -91,7 +92,7 @@ internal sealed class EncodingAgreement(
                 .Where(other => other.Machine.EncodingHash != _own.EncodingHash)
                 .OrderByDescending(static other => other.Machine.IsEstablished)
                 .Select(static other => (other.Node, other.Machine))];
-        EncodingJudgement judgement = EncodingRule.Judge(_own, others, members.Voters.Length, status.Leader);
+        EncodingJudgement judgement = EncodingRule.Judge(_own, others, members.Voters.Length, status.Leader, isVoter);
 
         // A member that wasn't heard yet may run the machine with another encoding, so this replica waits for it. A leader that is halted
         // for that reason transfers leadership to the member meanwhile.
