@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Observability;
+using ReplicatedState.Runtime.Formation;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Storage.ZoneTree;
@@ -26,6 +27,8 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, TolerantL
         StorageSection storage = configuration.Options.Storage;
         string type = TypeOf(storage);
         LogStoreType.Require(directory, type);
+        if (type is "zonetree" or "journal")
+            MissingLog.RefuseWithoutFiles(directory);
         if (type == "zonetree" && LogStoreType.Of(directory) is null)
             SharedMapping.Require(directory.Disk, directory.Path);
         return type switch

@@ -18,7 +18,10 @@ internal sealed class DirectoryEncryption(
     private const int SpareBytes = 16 * 1024 * 1024;
 
     private readonly IDisk _disk = directory.Disk;
-    private readonly string _copyPath = Path.Combine(directory.Path, "raft.copy");
+    private readonly string _copyPath = CopyPathOf(directory);
+
+    /// <summary>Whether an encryption has copied the log aside. It deletes the log's own files before it writes the copy back.</summary>
+    public static bool HasCopyOfLog(DataDirectory directory) => directory.Disk.ListFiles(CopyPathOf(directory)).Count > 0;
 
     /// <summary>Refuses, before anything is changed, a directory that couldn't be encrypted to its end.</summary>
     /// <exception cref="StorageFailedException">A snapshot is missing or damaged, or the disk lacks the space.</exception>
@@ -96,6 +99,8 @@ internal sealed class DirectoryEncryption(
         if (_disk.DirectoryExists(_copyPath))
             _disk.DeleteDirectory(_copyPath);
     }
+
+    private static string CopyPathOf(DataDirectory directory) => Path.Combine(directory.Path, "raft.copy");
 
     private void RequireSpace(string path, long bytes)
     {

@@ -58,10 +58,7 @@ internal sealed class ClusterFormation(
         {
             if (identity.AwaitsLog || store.Load(GroupId.System).LastIndex > 0)
                 return;
-            throw new StorageFailedException(
-                $"The data directory {directory.Path} belongs to a member of the cluster {cluster}, and its log is missing: "
-                + $"{directory.LogPath} holds nothing of it. Is a volume not mounted, or was only a part restored? "
-                + $"Put the log back in place of the empty one, and don't mix their files. {Advice.ReplaceNode}");
+            throw MissingLog.Refusal(directory, cluster, "Put the log back in place of the empty one, and don't mix their files.");
         }
 
         foreach (GroupId group in store.Groups)

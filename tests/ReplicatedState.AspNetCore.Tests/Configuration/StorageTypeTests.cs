@@ -1,3 +1,4 @@
+using ReplicatedState.AspNetCore.Tests.Observability;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
@@ -33,8 +34,7 @@ public sealed class StorageTypeTests : IDisposable
     [Fact]
     public void A_second_start_with_the_log_in_memory_says_that_it_needs_an_empty_directory()
     {
-        using (var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), _data))
-            directory.WriteIdentity(new NodeIdentity(Guid.NewGuid(), 0, new Consensus.RaftId(1), "n1"));
+        WriteIdentityOfMember();
 
         Assert.Contains(
             "set storage.path to an empty directory",
@@ -42,9 +42,48 @@ public sealed class StorageTypeTests : IDisposable
             StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("journal")]
+    [InlineData("zonetree")]
+    public void A_member_whose_log_was_moved_away_is_refused_and_gets_no_empty_one_in_its_place(string type)
+    {
+        (string log, string aside) = (Path.Combine(_data, "raft"), Path.Combine(_data, "raft.old"));
+        WriteIdentityOfMember(awaitsLog: true);
+        string store = Open(type);
+        WriteIdentityOfMember();
+        Directory.Move(log, aside);
+
+        Assert.Contains("its log is missing", Assert.Throws<StorageFailedException>(() => Open(type)).Message, StringComparison.Ordinal);
+
+        Directory.Move(aside, log);
+        Assert.Equal(store, Open(type));
+    }
+
+    [Theory]
+    [InlineData("journal")]
+    [InlineData("zonetree")]
+    public async Task A_log_that_the_encryption_has_set_aside_does_not_count_as_missing(string type)
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["storage.type"] = type } };
+        await node.StartAsync();
+        await node.Stock.PutAsync(7);
+        await node.StopAsync();
+        (node.Keys["security.enable_encryption"], node.Keys["security.encryption_key"]) = ("true", new string('1', 64));
+
+        await node.StartAsync();
+
+        Assert.Equal(7, await node.Stock.LastAsync());
+    }
+
     [Fact]
     public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
         "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);
+
+    private void WriteIdentityOfMember(bool awaitsLog = false)
+    {
+        using var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), _data);
+        directory.WriteIdentity(new NodeIdentity(Guid.AllBitsSet, 0, new Consensus.RaftId(1), "n1") { AwaitsLog = awaitsLog });
+    }
 
     private string Open(string type)
     {

@@ -52,6 +52,27 @@ public sealed class JournalZeroTests : IDisposable
         Assert.Equal((1UL, 1UL), (again.Load(Group).HardState.Term, again.Load(Group).LastIndex));
     }
 
+    [Fact]
+    public void An_empty_journal_does_not_delete_the_segments_of_another_one_that_are_put_beside_it()
+    {
+        using var aside = new TemporaryDirectory();
+        using (JournalLogStore real = JournalLogStore.Open(LocalDisk.ForThisSystem(), aside))
+        {
+            real.Write(Group, HardState(1, 0, 0));
+            Write(real, 100);
+        }
+
+        for (int start = 0; start < 3; start++)
+            JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory).Dispose();
+        string segment = Directory.GetFiles(aside, "*.journal").Single();
+        string putBack = Path.Combine(_directory, Path.GetFileName(segment));
+        File.Copy(segment, putBack, overwrite: true);
+
+        JournalLogStore.Open(LocalDisk.ForThisSystem(), _directory).Dispose();
+
+        Assert.Equal(File.ReadAllBytes(segment), File.ReadAllBytes(putBack));
+    }
+
     private void Write(JournalLogStore store, int bytes)
     {
         store.Write(Group, Append(Entry(++_last, 1, new string('a', bytes))));

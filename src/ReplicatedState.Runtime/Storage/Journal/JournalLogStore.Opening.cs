@@ -90,7 +90,10 @@ public sealed partial class JournalLogStore
         }
 
         _segments.RemoveRange(0, dropped);
-        List<ulong> leftovers = [.. files.Numbers.Where(number => !kept.Contains(number))];
+
+        // Beside an empty journal, other segments may be those of the real one, which somebody has put back.
+        IEnumerable<ulong> own = _groups.Count > 0 ? files.Numbers : files.Chain.Select(static link => link.Number);
+        List<ulong> leftovers = [.. own.Where(number => !kept.Contains(number))];
         foreach (ulong number in leftovers)
             _disk.Delete(files.PathOf(number));
         if (leftovers.Count > 0)

@@ -26,7 +26,8 @@ app.MapReplicatedState();
 // A caller that got no answer repeats its request with the same key, and the amount is added once.
 app.MapPost("/counters/{name}", (
     string name, long amount, [FromHeader(Name = "Idempotency-Key")] string? key, ICountersClient counters, CancellationToken stop) =>
-    (string.IsNullOrEmpty(key) ? counters : counters.WithIdempotencyKey(KeyFor(name, key))).AddAsync(name, amount, stop));
+    (string.IsNullOrEmpty(key) ? counters : counters.WithIdempotencyKey(KeyFor(name, key)))
+        .AddAsync(name, amount, cancellationToken: stop));
 app.MapGet("/counters/{name}", (string name, ICountersClient counters, CancellationToken stop) =>
     counters.ValueAsync(name, cancellationToken: stop));
 app.Run();
