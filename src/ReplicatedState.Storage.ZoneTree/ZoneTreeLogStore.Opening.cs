@@ -67,7 +67,10 @@ public sealed partial class ZoneTreeLogStore
             // From now on, the node relies on this data without writing it again, so it must be durable. A part of it may exist only in the
             // mapped tail, or in the operating system's cache if the last process was killed.
             store.Sync();
-            store._files.DeleteSegmentsExcept(MergedParts.FilesOf(store._tree.Maintenance.DiskSegment));
+
+            // An empty store has never merged. Segments beside it are those of the real one, which somebody has put back.
+            if (!store._groups.IsEmpty)
+                store._files.DeleteSegmentsExcept(MergedParts.FilesOf(store._tree.Maintenance.DiskSegment));
 
             // The last process may have ended between a compaction and its merge.
             long liveBytes = store._segmentBytes; // the check has counted the merged rows too

@@ -191,9 +191,17 @@ public sealed class SnapshotStoreTests
         return content.Bytes.ToArray();
     }
 
-    /// <summary>
-    /// Cuts the power at one operation while a second snapshot is written and the first deleted. False if they were finished before it.
-    /// </summary>
+    /// <summary>An older copy of the log was put back by mistake. The right one needs the newer snapshot.</summary>
+    [Fact]
+    public void A_start_with_a_log_whose_snapshot_is_missing_keeps_the_newer_ones()
+    {
+        Write(_disk, index: 20, Bytes(2000));
+
+        Store.RemoveUnfinished(Group, known: new LogPosition(10, 1));
+
+        Assert.Equal(20UL, Store.FindNewest(Group)?.Header.Meta.Index);
+    }
+
     [Fact]
     public void A_snapshot_whose_directory_sync_failed_is_removed_at_the_next_start()
     {
@@ -211,6 +219,9 @@ public sealed class SnapshotStoreTests
         Assert.True(wasShown, "the rename was in the cache");
     }
 
+    /// <summary>
+    /// Cuts the power at one operation while a second snapshot is written and the first deleted. False if they were finished before it.
+    /// </summary>
     private static bool CutWhileReplacing(ulong seed, long cut)
     {
         var disk = new SimulatedDisk((seed * 1000) + (ulong)cut);

@@ -166,16 +166,24 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// anything writes. The received parts of a transfer stay, so that it can resume.
     /// </summary>
     /// <param name="group">The group.</param>
-    /// <param name="known">The position of the snapshot whose metadata is durable. Its file was durable before.</param>
-    public void RemoveUnfinished(GroupId group, LogPosition known) =>
+    /// <param name="known">
+    /// The position of the snapshot whose metadata is durable. Its file was durable before. If it is missing, the log may be an older copy,
+    /// so the newer snapshots stay for the right one.
+    /// </param>
+    public void RemoveUnfinished(GroupId group, LogPosition known)
+    {
+        bool fitsLog = known.Index == 0 || disk.FileExists(PathOf(group, known));
         Delete(
             group,
             [
                 .. disk.ListFiles(DirectoryOf(group))
                     .Where(name => name.EndsWith(UnfinishedSuffix, StringComparison.Ordinal))
                     .Select(name => Path.Combine(DirectoryOf(group), name)),
-                .. Files(group).Where(file => file.Position != known && file.Position.Index >= known.Index).Select(file => file.Path),
+                .. Files(group)
+                    .Where(file => fitsLog && file.Position != known && file.Position.Index >= known.Index)
+                    .Select(file => file.Path),
             ]);
+    }
 
     private void Delete(GroupId group, IReadOnlyCollection<string> paths)
     {
