@@ -88,7 +88,7 @@ internal sealed class NodeParts
         _spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
         if (noRoom is not null)
             _spaceWatch.OnRefused(noRoom);
-        StoredGroups stored = ReadStored(store, files);
+        StoredGroups stored = ReadStored(store, files, log);
         _fetcher = new LogFetcher(Node, store, () => Memory.FetchBytes(View.State.Groups.Count));
         Storage = new StorageWorker(Node, store, sender, Admission, Metrics);
         _snapshots = new SnapshotWorker(Node, files, distrust, Peers, sender, Space, Groups, new TransferLog(Node, View));
@@ -247,13 +247,14 @@ internal sealed class NodeParts
         Node.Log.Stopped(Node.Options.Name);
     }
 
-    private static StoredGroups ReadStored(ILogStore store, SnapshotStore files)
+    private static StoredGroups ReadStored(ILogStore store, SnapshotStore files, NodeLog log)
     {
         var stored = new StoredGroups();
         foreach (GroupId group in store.Groups)
         {
             StoredGroup found = store.Load(group);
-            files.RemoveUnfinished(group, found.Snapshot.Position);
+            foreach (string path in files.FitToLog(group, found))
+                log.SnapshotSetAside(group, found.LastIndex, path);
             stored[group] = found;
         }
 

@@ -33,8 +33,9 @@ internal sealed class DirectoryEncryption(
         var snapshots = new SnapshotStore(_disk, directory.SnapshotPath);
         foreach (GroupId group in store.Groups)
         {
-            LogPosition position = store.Load(group).Snapshot.Position;
-            snapshots.RemoveUnfinished(group, position);
+            StoredGroup stored = store.Load(group);
+            LogPosition position = stored.Snapshot.Position;
+            snapshots.FitToLog(group, stored);
             if (position.Index > 0 && snapshots.FindNewest(group)?.IsOf(group, position) != true)
                 throw new StorageFailedException(
                     $"The data in {directory.Path} can't be encrypted: the snapshot of group {group} at {position} is missing or damaged. "

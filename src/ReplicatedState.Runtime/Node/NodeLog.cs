@@ -89,6 +89,11 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(18, LogLevel.Error, "The reply callback of a call to group {Group} threw")]
     public partial void AnswerFailed(Exception exception, GroupId group);
 
+    [LoggerMessage(90, LogLevel.Warning,
+        "The log of group {Group} ends at entry {LastIndex}, before one of its snapshots. That is harmless after a crash. If the log is an "
+        + "older copy, stop the node and put the right one back. The snapshot stays as {Path} until the next one is written")]
+    public partial void SnapshotSetAside(GroupId group, ulong lastIndex, string path);
+
     [LoggerMessage(59, LogLevel.Error, "A callback of the application threw")]
     public partial void CallbackFailed(Exception exception);
 

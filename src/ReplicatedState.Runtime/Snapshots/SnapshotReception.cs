@@ -90,6 +90,7 @@ internal sealed class SnapshotReception(
             running = null;
             Forget(offer.Group);
             files.DeleteOtherParts(offer.Group, offer.Position, offer.Sha256);
+            files.DeleteSetAside(offer.Group);
         }
 
         if (running is null && ReopenIfFitting(offer) is { } reopened)

@@ -192,6 +192,8 @@ internal sealed class SnapshotWorker : IActor
                 return;
             }
 
+            _files.DeleteSetAside(header.Group);
+
             // A failed write would stop the node. A tenth of the space is left for the log, which grows meanwhile.
             // This comes after the read-back: a lack of space must not hide a flaw, which forces the next read-back.
             if (_space.LowBytes > 0 && buffer.Length > _files.FreeBytes() / 10 * 9)

@@ -75,6 +75,44 @@ public sealed class StorageTypeTests : IDisposable
         Assert.Equal(7, await node.Stock.LastAsync());
     }
 
+    [Theory]
+    [InlineData("journal")]
+    [InlineData("zonetree")]
+    public async Task A_start_with_a_log_from_before_the_first_snapshot_leaves_the_right_log_usable(string type)
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["storage.type"] = type } };
+        string log = Path.Combine(node.Data, "raft");
+        await node.StartAsync();
+        await node.Stock.PutAsync(7);
+        await node.StopAsync();
+        Directory.CreateDirectory($"{log}.old");
+        foreach (string path in Directory.GetFileSystemEntries(log, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
+        {
+            string copy = Path.Combine($"{log}.old", Path.GetRelativePath(log, path));
+            if (Directory.Exists(path))
+                Directory.CreateDirectory(copy);
+            else
+                File.Copy(path, copy);
+        }
+
+        await node.StartAsync();
+        await node.Stock.PutAsync(8);
+        await node.Consensus.SnapshotAsync();
+        await node.StopAsync();
+        Directory.Move(log, $"{log}.right");
+        Directory.Move($"{log}.old", log);
+
+        await node.StartAsync();
+        Assert.Equal(7, await node.Stock.LastAsync());
+        await node.StopAsync();
+        Directory.Delete(log, recursive: true);
+        Directory.Move($"{log}.right", log);
+        await node.StartAsync();
+
+        Assert.Equal(8, await node.Stock.LastAsync());
+        Assert.Contains(node.Log.Messages, static line => line.Contains("stop the node and put the right one", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
         "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Wire;
@@ -186,6 +187,29 @@ public sealed class SnapshotSpaceTests
 
         cluster.RunUntil(() => Machines.Any(machine => straggler.Group(machine)?.SnapshotsInstalled > 0), withinMs: 60_000);
         Assert.Equal(aboveMark < 0, straggler.Running!.Status.IsSpaceLow);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_snapshot_that_was_set_aside_gives_its_space_to_the_next_one(bool isReceived)
+    {
+        TestCluster cluster = isReceived ? WithStraggler(out _) : Formed(1);
+        TestNode node = cluster.Nodes[^1];
+        string directory = $"/data/snap/{cluster.Nodes[0].Group()!.Group}";
+        if (!isReceived)
+            node.Kill();
+        node.Disk.CreateDirectory(directory);
+        node.Disk.Open($"{directory}/9-9999.snap", FileOpenMode.New).Dispose();
+
+        node.Start();
+
+        Assert.Equal(["9-9999.snap.aside"], node.Disk.ListFiles(directory));
+        cluster.RunUntil(() => cluster.IsSettled, withinMs: 60_000);
+        if (!isReceived)
+            OrderSnapshot(cluster, node);
+        cluster.RunUntil(() => node.Group()!.SnapshotIndex > 0, withinMs: 60_000);
+        Assert.EndsWith(".snap", Assert.Single(node.Disk.ListFiles(directory)), StringComparison.Ordinal);
     }
 
     private static IEnumerable<string> PartsOf(TestNode node) => Machines

@@ -15,6 +15,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     internal const string UnfinishedSuffix = ".new";
     internal const string SnapshotSuffix = ".snap";
     private const string PartSuffix = ".part";
+    private const string AsideSuffix = ".aside";
 
     /// <summary>Begins a snapshot of this node's own state.</summary>
     public SnapshotWriter Create(SnapshotHeader header)
@@ -38,6 +39,9 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         disk.CreateDirectory(DirectoryOf(group));
         return new SnapshotReceiver(disk, group, position, PathOf(group, position), PartOf(group, position, sha256), sizeBytes, sha256);
     }
+
+    /// <summary>Deletes what <see cref="FitToLog"/> has set aside. Call it when the next snapshot needs the space.</summary>
+    internal void DeleteSetAside(GroupId group) => Delete(group, [.. Files(group, AsideSuffix).Select(static file => file.Path)]);
 
     /// <summary>Deletes what has arrived of any file for this group but the announced one.</summary>
     internal void DeleteOtherParts(GroupId group, LogPosition position, ImmutableArray<byte> sha256)
@@ -172,7 +176,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// </param>
     public void RemoveUnfinished(GroupId group, LogPosition known)
     {
-        bool fitsLog = known.Index == 0 || disk.FileExists(PathOf(group, known));
+        bool fitsLog = FitsLog(group, known);
         Delete(
             group,
             [
@@ -184,6 +188,30 @@ public sealed class SnapshotStore(IDisk disk, string directory)
                     .Select(file => file.Path),
             ]);
     }
+
+    /// <summary>
+    /// <see cref="RemoveUnfinished"/>, but a snapshot beyond the log's end is only set aside. Either a crash interrupted its installation,
+    /// or the log is an older copy. If the right log comes back, so does its snapshot.
+    /// </summary>
+    /// <returns>The paths of the files that this call has set aside.</returns>
+    internal IReadOnlyList<string> FitToLog(GroupId group, StoredGroup log)
+    {
+        string known = PathOf(group, log.Snapshot.Position);
+        bool comesBack = !disk.FileExists(known) && disk.FileExists(known + AsideSuffix);
+        if (comesBack)
+            disk.Rename(known + AsideSuffix, known);
+        string[] beyond = FitsLog(group, log.Snapshot.Position)
+            ? [.. Files(group).Where(file => file.Position.Index > Math.Max(log.LastIndex, log.Snapshot.Index)).Select(file => file.Path)]
+            : [];
+        foreach (string path in beyond)
+            disk.Rename(path, path + AsideSuffix);
+        if (comesBack || beyond.Length > 0)
+            disk.SyncDirectory(DirectoryOf(group));
+        RemoveUnfinished(group, log.Snapshot.Position);
+        return [.. beyond.Select(static path => path + AsideSuffix)];
+    }
+
+    private bool FitsLog(GroupId group, LogPosition known) => known.Index == 0 || disk.FileExists(PathOf(group, known));
 
     private void Delete(GroupId group, IReadOnlyCollection<string> paths)
     {
@@ -208,7 +236,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     {
         foreach (string name in disk.ListFiles(DirectoryOf(group)))
         {
-            string stem = suffix == PartSuffix ? name.Split('.')[0] : Path.GetFileNameWithoutExtension(name);
+            string stem = suffix == SnapshotSuffix ? Path.GetFileNameWithoutExtension(name) : name.Split('.')[0];
             int dash = stem.IndexOf('-', StringComparison.Ordinal);
             if (name.EndsWith(suffix, StringComparison.Ordinal)
                 && dash > 0
