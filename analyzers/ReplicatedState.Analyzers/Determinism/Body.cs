@@ -20,6 +20,7 @@ internal sealed class Body
         Source = source;
         Owner = owner;
         Block = block;
+        var replaced = new HashSet<ISymbol>(SymbolEqualityComparer.Default);
         foreach (IOperation operation in block.DescendantsAndSelf())
         {
             switch (operation)
@@ -28,8 +29,13 @@ internal sealed class Body
                     when declarator.GetVariableInitializer()?.Value is { } value:
                     _values[local] = value;
                     break;
+                case IIsPatternOperation { Value: { } value, Pattern: { } pattern } when VariableOf(pattern) is ILocalSymbol matched:
+                    _values[matched] = value;
+                    break;
                 case ISimpleAssignmentOperation { Target: ILocalReferenceOperation target } assignment:
                     _assigned.Add(target.Local);
+                    if (!UnorderedSources.KeepsOrderOf(target.Local, assignment.Value))
+                        replaced.Add(target.Local);
                     if (IsCopyOf(target.Local, assignment.Value))
                         _copies.Add((target.Local, assignment));
                     break;
@@ -57,9 +63,13 @@ internal sealed class Body
             }
         }
 
-        // Variables that are assigned later aren't traced.
+        // Of a variable that is assigned later, only the order is traced.
         foreach (ILocalSymbol local in _assigned.OfType<ILocalSymbol>())
+        {
+            if (!replaced.Contains(local) && ValueOf(local) is { } first)
+                _copied[local] = first;
             _values.Remove(local);
+        }
     }
 
     /// <summary>The method, accessor or initialized member that the block belongs to.</summary>
@@ -96,7 +106,7 @@ internal sealed class Body
     /// <summary>The object from which a loop variable was taken, or a variable that a call such as TryGetValue sets.</summary>
     public IOperation? SourceOf(ILocalSymbol local) => _sources.TryGetValue(local, out IOperation? source) ? source : null;
 
-    /// <summary>The collection that CopyTo copied into an array.</summary>
+    /// <summary>The collection that CopyTo copied into an array, or the first value of a query that is built in steps.</summary>
     public IOperation? CopiedInto(ILocalSymbol local) => _copied.TryGetValue(local, out IOperation? source) ? source : null;
 
     /// <summary>Whether the body sorts the collection in a variable.</summary>
@@ -123,6 +133,13 @@ internal sealed class Body
             }
         }
     }
+
+    private static ISymbol? VariableOf(IPatternOperation pattern) => pattern switch
+    {
+        INegatedPatternOperation negated => VariableOf(negated.Pattern),
+        IDeclarationPatternOperation declaration => declaration.DeclaredSymbol,
+        _ => (pattern as IRecursivePatternOperation)?.DeclaredSymbol,
+    };
 
     private static bool IsCopyOf(ILocalSymbol local, IOperation value) =>
         Unwrap(value) is ICollectionExpressionOperation or IObjectCreationOperation or IWithOperation

@@ -67,44 +67,44 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         switch (operation)
         {
             case IInvocationOperation invocation:
-                Use(invocation.TargetMethod, invocation, facts);
+                Use(invocation.TargetMethod, invocation, body, facts);
                 HashCodes.Inspect(invocation, body, facts);
                 TextHazards.Inspect(invocation, facts);
-                UtcDates.InspectParsing(invocation, facts);
+                DateTexts.Inspect(invocation, body, facts);
                 HashedValues.InspectEvent(invocation, body, facts);
                 break;
             case IMethodReferenceOperation reference:
-                Use(reference.Method, reference, facts);
+                Use(reference.Method, reference, body, facts);
                 break;
             case IObjectCreationOperation creation:
                 if (creation.Constructor is { } constructor)
-                    Use(constructor, creation, facts);
+                    Use(constructor, creation, body, facts);
                 break;
             case IPropertyReferenceOperation property:
-                UseProperty(property, facts);
+                UseProperty(property, body, facts);
                 StaticState.Inspect(property, body, facts);
                 break;
             case IFieldReferenceOperation field:
-                UseField(field, facts);
+                UseField(field, body, facts);
                 StaticState.Inspect(field, body, facts);
                 break;
             case IEventReferenceOperation @event:
-                Check(@event.Event, @event, facts);
+                Check(@event.Event, @event, body, facts);
                 break;
             case IBinaryOperation { OperatorMethod: { } binary }:
-                Use(binary, operation, facts);
+                Use(binary, operation, body, facts);
                 break;
             case IUnaryOperation { OperatorMethod: { } unary }:
-                Use(unary, operation, facts);
+                Use(unary, operation, body, facts);
                 break;
             case ICompoundAssignmentOperation { OperatorMethod: { } compound }:
-                Use(compound, operation, facts);
+                Use(compound, operation, body, facts);
                 break;
             case IIncrementOrDecrementOperation { OperatorMethod: { } increment }:
-                Use(increment, operation, facts);
+                Use(increment, operation, body, facts);
                 break;
             case IConversionOperation { OperatorMethod: { } conversion }:
-                Use(conversion, operation, facts);
+                Use(conversion, operation, body, facts);
                 break;
             case IInterpolationOperation interpolation:
                 TextHazards.Inspect(interpolation, facts);
@@ -145,9 +145,9 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         WaitingQuery.Inspect(operation, facts);
     }
 
-    private void UseProperty(IPropertyReferenceOperation property, BodyFacts facts)
+    private void UseProperty(IPropertyReferenceOperation property, Body body, BodyFacts facts)
     {
-        Check(property.Property, property, facts);
+        Check(property.Property, property, body, facts);
         bool written = StateWrites.IsTarget(property);
         if (property.Property.GetMethod is { } getter && (!written || StateWrites.IsAlsoRead(property)))
             AddCall(getter, facts);
@@ -157,9 +157,9 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             facts.AddCall(property.Property.OriginalDefinition);
     }
 
-    private void UseField(IFieldReferenceOperation field, BodyFacts facts)
+    private void UseField(IFieldReferenceOperation field, Body body, BodyFacts facts)
     {
-        Check(field.Field, field, facts);
+        Check(field.Field, field, body, facts);
         if (field.Field is { IsStatic: true, IsConst: false })
         {
             facts.AddCall(field.Field.OriginalDefinition);
@@ -167,9 +167,9 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         }
     }
 
-    private void Use(IMethodSymbol method, IOperation operation, BodyFacts facts)
+    private void Use(IMethodSymbol method, IOperation operation, Body body, BodyFacts facts)
     {
-        Check(method, operation, facts);
+        Check(method, operation, body, facts);
         AddCall(method, facts);
     }
 
@@ -189,10 +189,10 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
             facts.AddCall(constructor);
     }
 
-    private void Check(ISymbol symbol, IOperation operation, BodyFacts facts)
+    private void Check(ISymbol symbol, IOperation operation, Body body, BodyFacts facts)
     {
         SymbolEntry entry = _entries.GetOrAdd(symbol.OriginalDefinition, FindEntry);
-        if (entry.Rule is { } rule && !(rule == DeterminismRules.TimeZone && UtcDates.NeedNoZone(symbol, operation)))
+        if (entry.Rule is { } rule && !(rule == DeterminismRules.TimeZone && UtcDates.NeedNoZone(symbol, operation, body)))
             facts.Add(rule, Place(operation), Name(symbol), entry.Reason.Length == 0 ? "" : ": " + entry.Reason);
     }
 

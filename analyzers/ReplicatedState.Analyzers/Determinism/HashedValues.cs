@@ -51,9 +51,13 @@ internal static class HashedValues
         else if (PartsOf(value).FirstOrDefault(part => !UnorderedSources.IsCopy(part, body) && UnorderedSources.IsUnordered(part, body))
             is { } table)
             UnorderedEnumeration.Report(table.Syntax, $"the {what} has this order", facts);
-        else if (FindRandomOrder(value.Type, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default)) is { } random)
-            UnorderedEnumeration.Report(value.Syntax, $"the {what} contains an {random.ToShortName()}, and has its order", facts);
+        else if (PartsOf(value).Prepend(value).Select(part => TableIn(part, body)).FirstOrDefault(static found => found is not null)
+            is { } inner)
+            UnorderedEnumeration.Report(value.Syntax, $"the {what} has the order of the {inner.ToShortName()} that it contains", facts);
     }
+
+    private static ITypeSymbol? TableIn(IOperation value, Body body) => FindTable(
+        value.Type, isState: StateWrites.MemberOf(value, body) is not null, new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default));
 
     /// <summary>The values from which an object or a tuple is made in place.</summary>
     private static IEnumerable<IOperation> PartsOf(IOperation value)
@@ -61,17 +65,22 @@ internal static class HashedValues
         IEnumerable<IOperation> parts = value switch
         {
             ITupleOperation tuple => tuple.Elements,
-            IObjectCreationOperation { Type.IsRecord: true } creation => creation.Arguments.Select(static argument => argument.Value),
+            IObjectCreationOperation creation => creation.Arguments
+                .Where(_ => creation.Type?.IsRecord == true)
+                .Select(static argument => argument.Value)
+                .Concat(creation.Initializer?.Initializers.OfType<ISimpleAssignmentOperation>().Select(static set => set.Value) ?? []),
             _ => [],
         };
         return parts.Select(Body.Unwrap).OfType<IOperation>().SelectMany(static part => PartsOf(part).Prepend(part));
     }
 
-    /// <summary>An immutable hash table of strings, whose order differs between processes whatever its history.</summary>
-    private static ITypeSymbol? FindRandomOrder(ITypeSymbol? type, HashSet<ITypeSymbol> seen)
+    /// <summary>A hash table of the state, or an immutable one of strings, whose order differs whatever its history.</summary>
+    private static ITypeSymbol? FindTable(ITypeSymbol? type, bool isState, HashSet<ITypeSymbol> seen)
     {
         if (type is null || seen.Count > TypesMax || !seen.Add(type) || type.HasAttribute(KnownNames.MessagePackFormatter))
             return null;
+        if (isState && UnorderedSources.IsHashTable(type))
+            return type;
         if (type is INamedTypeSymbol { Name: "ImmutableHashSet" or "ImmutableDictionary", TypeArguments.IsEmpty: false } table
             && table.TypeArguments[0].SpecialType == SpecialType.System_String)
             return table;
@@ -92,6 +101,6 @@ internal static class HashedValues
                 .OfType<ITypeSymbol>(),
             _ => [],
         };
-        return parts.Select(part => FindRandomOrder(part, seen)).FirstOrDefault(static found => found is not null);
+        return parts.Select(part => FindTable(part, isState, seen)).FirstOrDefault(static found => found is not null);
     }
 }

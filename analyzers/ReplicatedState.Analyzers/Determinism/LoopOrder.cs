@@ -1,4 +1,3 @@
-using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
@@ -40,7 +39,8 @@ internal sealed class LoopOrder
         foreach (IOperation operation in loop.Body.Descendants())
         {
             IOperation? target = (operation as IIncrementOrDecrementOperation)?.Target
-                ?? (operation as ICompoundAssignmentOperation)?.Target;
+                ?? (operation as ICompoundAssignmentOperation)?.Target
+                ?? (operation is ISimpleAssignmentOperation sum && Commutative.IsWrittenOut(sum) ? sum.Target : null);
             if (target is not null && !IsOwn(target) && SymbolOf(target) is { } counted)
                 _counted.Add(counted);
         }
@@ -48,6 +48,7 @@ internal sealed class LoopOrder
         foreach (IOperation operation in loop.Body.DescendantsAndSelf())
         {
             Visit(operation, loop);
+            _accumulates |= ChangesElement(operation) && !IsSearchByKey(loop);
             if (_reason is not null)
                 return;
         }
@@ -69,7 +70,7 @@ internal sealed class LoopOrder
         {
             case ICompoundAssignmentOperation compound when !IsOwn(compound.Target):
                 _accumulates = true;
-                if (!Commutes(compound))
+                if (!Commutative.Is(compound))
                     _reason = $"'{compound.Syntax}' depends on the order";
                 break;
             case IIncrementOrDecrementOperation increment when !IsOwn(increment.Target):
@@ -78,16 +79,20 @@ internal sealed class LoopOrder
             case ISimpleAssignmentOperation assignment when !IsOwn(assignment.Target):
                 Assign(assignment);
                 break;
-            case ISimpleAssignmentOperation { Target: IMemberReferenceOperation } numbered
+            case IAssignmentOperation { Target: IMemberReferenceOperation } numbered
                 when numbered.Value.DescendantsAndSelf().Any(IsCounted):
                 _reason = $"'{numbered.Target.Syntax}' gets a value that depends on the position of the element";
+                break;
+            case IVariableDeclaratorOperation { Initializer: { } share } variable
+                when share.Descendants().Any(part => IsVariable(part) && IsCounted(part)):
+                _reason = $"'{variable.Symbol.Name}' gets a value that depends on the position of the element";
                 break;
             case IConditionalOperation { Syntax: IfStatementSyntax } choice
                 when choice.Condition.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)) && Chooses(choice):
                 _reason = $"'{choice.Condition.Syntax}' depends on the position of the element";
                 break;
             case IInvocationOperation call:
-                Call(call);
+                Call(call, loop);
                 break;
             case IPropertyReferenceOperation { Property: { Name: "Random", ContainingType.Name: "CommandContext" } } random:
                 _reason = $"'{random.Syntax}' returns another value for each element";
@@ -116,7 +121,7 @@ internal sealed class LoopOrder
     private bool IsCounted(IOperation value) => value switch
     {
         IIncrementOrDecrementOperation increment => !IsOwn(increment.Target),
-        ILocalReferenceOperation or IFieldReferenceOperation or IPropertyReferenceOperation =>
+        ILocalReferenceOperation or IParameterReferenceOperation or IFieldReferenceOperation or IPropertyReferenceOperation =>
             !IsOwn(value) && _counted.Contains(SymbolOf(value)!),
         _ => false,
     };
@@ -127,11 +132,13 @@ internal sealed class LoopOrder
 
     /// <summary>Whether a reference means the same place for every element, unlike an indexer or a member of what it returns.</summary>
     private static bool IsVariable(IOperation reference) =>
-        reference is ILocalReferenceOperation or IMemberReferenceOperation { Instance: IInstanceReferenceOperation };
+        reference is ILocalReferenceOperation or IParameterReferenceOperation
+            or IMemberReferenceOperation { Instance: IInstanceReferenceOperation };
 
     private static ISymbol? SymbolOf(IOperation? reference) => Body.Unwrap(reference) switch
     {
         ILocalReferenceOperation local => local.Local,
+        IParameterReferenceOperation given => given.Parameter,
         IMemberReferenceOperation member => member.Member,
         _ => null,
     };
@@ -141,11 +148,13 @@ internal sealed class LoopOrder
         IOperation value = Body.Unwrap(assignment.Value)!;
         bool keyed = assignment.Target is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
             && UnorderedSources.IsKeyed(indexer.Instance?.Type);
-        bool extremum = value is IInvocationOperation { TargetMethod: { Name: "Max" or "Min", ContainingType.Name: "Math" } };
         if (keyed && value.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)))
             _reason = $"'{assignment.Target.Syntax}' gets a value that depends on the position of the element";
-        else if (keyed || extremum)
+        else if (keyed || Commutative.IsExtremum(assignment) || Commutative.IsWrittenOut(assignment))
             _accumulates = true;
+        else if (assignment.Target is IPropertyReferenceOperation { Instance.Type.Name: "OrderedDictionary" } ordered
+            && !Mentions(value, ordered))
+            _reason = $"'{ordered.Instance!.Syntax}' keeps this order";
         else if (assignment.Target is IArrayElementReferenceOperation or IPropertyReferenceOperation { Property.IsIndexer: true }
             && MentionsOwn(assignment.Target))
             _accumulates = true;
@@ -157,7 +166,7 @@ internal sealed class LoopOrder
             _reason = $"'{assignment.Target.Syntax}' keeps the value of the last element";
     }
 
-    private void Call(IInvocationOperation call)
+    private void Call(IInvocationOperation call, ILoopOperation loop)
     {
         IMethodSymbol method = call.TargetMethod;
         if (method.ContainingType?.ToMetadataName() == KnownNames.CommandContext)
@@ -167,7 +176,10 @@ internal sealed class LoopOrder
         }
 
         if (call.Instance is { } instance
-            && ((IsOwn(instance) && !AddsToLookedUp(call)) || UnorderedSources.IsKeyed(instance.Type) || IsSortedLater(instance)))
+            && ((IsOwn(instance) && !AddsToLookedUp(call))
+                || UnorderedSources.IsKeyed(instance.Type)
+                || IsSortedLater(instance)
+                || (method.Name == "Add" && StateWrites.IsMutator(call) && CollectedList.HidesOrder(instance, loop, _body))))
         {
             _accumulates |= StateWrites.IsMutator(call) || method.ReturnsVoid;
             return;
@@ -183,8 +195,24 @@ internal sealed class LoopOrder
             _accumulates = true;
     }
 
-    private static bool IsCalledForEffect(IInvocationOperation call) =>
-        call.Parent is IExpressionStatementOperation && !call.TargetMethod.OriginalDefinition.DeclaringSyntaxReferences.IsEmpty;
+    private bool IsCalledForEffect(IInvocationOperation call) =>
+        !call.TargetMethod.OriginalDefinition.DeclaringSyntaxReferences.IsEmpty
+        && (call.Parent is IExpressionStatementOperation
+            || (call.Instance?.Type?.IsReferenceType == true && _body.Source?.ChangesItsObject(call.TargetMethod) == true));
+
+    /// <summary>Whether an operation assigns a member of an object that the loop enumerates.</summary>
+    private bool ChangesElement(IOperation operation) =>
+        operation is IMemberReferenceOperation { Instance: { } holder }
+        && StateWrites.IsTarget(operation)
+        && holder.DescendantsAndSelf().OfType<ILocalReferenceOperation>().Any(used => _own.Contains(used.Local) && !IsNew(used.Local));
+
+    private bool IsNew(ILocalSymbol local) => Body.Unwrap(_body.ValueOf(local)) is IObjectCreationOperation;
+
+    /// <summary>Whether the loop compares the Key, Id or Name of its elements with a value, so that at most one fits.</summary>
+    private bool IsSearchByKey(ILoopOperation loop) => loop.Body.Descendants().Any(test =>
+        test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals }
+            or IInvocationOperation { TargetMethod.Name: "Equals" }
+        && test.Descendants().Any(key => UnorderedEnumeration.IsUniqueProperty(key) && IsOwn(key)));
 
     /// <summary>Whether the element is added to a list that a variable of the loop has looked up, as in grouping.</summary>
     private bool AddsToLookedUp(IInvocationOperation call) =>
@@ -203,23 +231,6 @@ internal sealed class LoopOrder
         ILocalReferenceOperation local => !SymbolEqualityComparer.Default.Equals(local.Local, _element),
         var other => !UnorderedEnumeration.IsUniqueProperty(other),
     };
-
-    /// <summary>
-    /// Whether the order of operands has no effect. It has none for sums and products of integers and decimals, and for logical operators.
-    /// It has for floating-point numbers, strings and all other operators.
-    /// </summary>
-    private static bool Commutes(ICompoundAssignmentOperation compound) => compound.OperatorKind switch
-    {
-        BinaryOperatorKind.Add or BinaryOperatorKind.Subtract or BinaryOperatorKind.Multiply => IsExact(compound.Target.Type),
-        BinaryOperatorKind.And or BinaryOperatorKind.Or or BinaryOperatorKind.ExclusiveOr or BinaryOperatorKind.ConditionalAnd
-            or BinaryOperatorKind.ConditionalOr => true,
-        _ => false,
-    };
-
-    private static bool IsExact(ITypeSymbol? type) =>
-        type?.SpecialType is >= SpecialType.System_SByte and <= SpecialType.System_Decimal
-        || (type as INamedTypeSymbol)?.ToMetadataName() is "System.TimeSpan" or "System.Int128" or "System.UInt128"
-            or "System.Numerics.BigInteger";
 
     private bool IsSortedLater(IOperation instance) =>
         Body.Unwrap(instance) is ILocalReferenceOperation local && _body.IsSorted(local.Local);

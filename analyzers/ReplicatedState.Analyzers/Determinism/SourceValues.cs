@@ -5,6 +5,7 @@ using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Analyzers.Correctness;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -14,6 +15,7 @@ internal sealed class SourceValues(Compilation compilation)
 {
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _initial = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<ISymbol, IReadOnlyList<SourceValue>> _returned = new(SymbolEqualityComparer.Default);
+    private readonly ConcurrentDictionary<IMethodSymbol, bool> _changers = new(SymbolEqualityComparer.Default);
     private readonly ConcurrentDictionary<SyntaxTree, SemanticModel> _models = new();
     private readonly Lazy<HashSet<ISymbol>> _nested = new(() => NestedStateMembers.Of(compilation));
 
@@ -21,7 +23,8 @@ internal sealed class SourceValues(Compilation compilation)
     public ConcurrentDictionary<(IParameterSymbol Parameter, int Depth), string?> OrderUses { get; } = new();
 
     /// <summary>Whether a method changes the object on which it is called.</summary>
-    public ConcurrentDictionary<IMethodSymbol, bool> ChangesItsObject { get; } = new(SymbolEqualityComparer.Default);
+    public bool ChangesItsObject(IMethodSymbol method) =>
+        _changers.GetOrAdd(method, method => new IndirectWrites(this).ChangesItsObject(method));
 
     /// <summary>Whether a type of objects, or a member of one, is part of a state. The first call parses all machines.</summary>
     public bool IsNestedState(ISymbol symbol) => _nested.Value.Contains(symbol);

@@ -1,7 +1,6 @@
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
-using ReplicatedState.Analyzers.Correctness;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -64,9 +63,7 @@ internal static class StaticState
     private static bool MayBeChanged(IOperation part, Body body) => part.Parent switch
     {
         IInvocationOperation call when call.Instance == part => StateWrites.IsMutator(call)
-            || (part.Type?.IsReferenceType == true
-                && body.Source is { } source
-                && source.ChangesItsObject.GetOrAdd(call.TargetMethod, method => new IndirectWrites(source).ChangesItsObject(method))),
+            || (part.Type?.IsReferenceType == true && body.Source?.ChangesItsObject(call.TargetMethod) == true),
         IMemberReferenceOperation member when member.Instance == part => StateWrites.IsTarget(member) || MayBeChanged(member, body),
         IArrayElementReferenceOperation element when element.ArrayReference == part && !StateWrites.IsSlice(element) =>
             StateWrites.IsTarget(element) || MayBeChanged(element, body),

@@ -32,7 +32,7 @@ internal static class UnorderedAccess
                 && UnorderedSources.IsUnordered(source, body))
                 UnorderedEnumeration.Report(source.Syntax, "the copy keeps this order", facts);
         }
-        else if (IndexMethods.Contains(name)
+        else if ((IndexMethods.Contains(name) || (name == "ForEach" && AppendsToList(call)))
             && !UnorderedSources.IsHashTable(source.Type)
             && !UnorderedSources.IsCopy(source, body)
             && UnorderedSources.IsUnordered(source, body))
@@ -67,6 +67,12 @@ internal static class UnorderedAccess
             && UnorderedSources.IsUnordered(match.Value, body))
             UnorderedEnumeration.Report(match.Value.Syntax, "the pattern depends on the order", facts);
     }
+
+    private static bool AppendsToList(IInvocationOperation call) => call.Arguments.SelectMany(static function => function.Descendants())
+        .Any(static step => step is IInvocationOperation { TargetMethod.Name: "Add" or "AddLast" or "Enqueue" or "Push" } added
+            && StateWrites.IsMutator(added)
+            && added.Instance is IMemberReferenceOperation { Instance: IInstanceReferenceOperation } list
+            && !UnorderedSources.IsKeyed(list.Type));
 
     /// <summary>The loop whose counter is the index, so that all elements are accessed.</summary>
     private static IForLoopOperation? LoopOver(IOperation access, IOperation place)

@@ -17,7 +17,7 @@ internal static class UnorderedEnumeration
     private static readonly HashSet<string> OrderDependent = new(StringComparer.Ordinal)
     {
         "First", "FirstOrDefault", "Last", "LastOrDefault", "ElementAt", "ElementAtOrDefault", "Take", "TakeLast", "TakeWhile", "Skip",
-        "SkipLast", "SkipWhile", "Aggregate", "AggregateBy", "Index", "Zip", "SequenceEqual", "MinBy", "MaxBy",
+        "SkipLast", "SkipWhile", "Aggregate", "AggregateBy", "Index", "Zip", "SequenceEqual",
     };
 
     public static void Inspect(IOperation operation, Body body, BodyFacts facts)
@@ -62,7 +62,9 @@ internal static class UnorderedEnumeration
         {
             if (UnorderedSources.Sequences(call).FirstOrDefault(sequence => UnorderedSources.IsUnordered(sequence, body)) is not { } source)
                 return;
-            if (OrderDependent.Contains(method.Name) || method.Name is "Select" or "SelectMany" or "Where" && IsNumbered(call))
+            if (OrderDependent.Contains(method.Name)
+                || method.Name is "MinBy" or "MaxBy" && !IsUniqueKey(call)
+                || method.Name is "Select" or "SelectMany" or "Where" && IsNumbered(call))
                 Report(source.Syntax, $"{method.Name} depends on the order", facts);
             else if (method.Name is "Sum" or "Average" && IsInexact(method))
                 Report(UnorderedSources.Source(call)!.Syntax, "a sum of floating-point numbers depends on the order", facts);
@@ -88,6 +90,12 @@ internal static class UnorderedEnumeration
             foreach (IArgumentOperation argument in call.Arguments
                 .Where(argument => IsSequence(argument.Parameter?.Type) && UnorderedSources.IsUnordered(argument.Value, body)))
                 Report(argument.Value.Syntax, $"{method.Name} keeps this order", facts);
+        }
+        else if (method.ContainingType?.Name == "JsonSerializer" && method.Name.StartsWith("Serialize", StringComparison.Ordinal))
+        {
+            foreach (IArgumentOperation argument in call.Arguments.Where(argument => UnorderedSources.IsUnordered(argument.Value, body)
+                && !UnorderedSources.IsCopy(argument.Value, body)))
+                Report(argument.Value.Syntax, "the JSON has this order", facts);
         }
         else if (UnorderedSources.IsImmutableCopy(call))
         {
@@ -208,7 +216,8 @@ internal static class UnorderedEnumeration
     {
         IAnonymousFunctionOperation? lambda = FunctionOf(sort.Arguments.FirstOrDefault(static given => given.Parameter?.Ordinal == 1));
         IOperation? key = Body.Unwrap((lambda?.Body.Operations.FirstOrDefault() as IReturnOperation)?.ReturnedValue);
-        return key is IParameterReferenceOperation || IsUniqueProperty(key);
+        return (key is ITupleOperation tuple ? tuple.Elements.Select(Body.Unwrap) : [key])
+            .Any(static part => part is IParameterReferenceOperation || IsUniqueProperty(part));
     }
 
     public static void Report(SyntaxNode place, string why, BodyFacts facts) =>

@@ -22,8 +22,8 @@ internal static class UnorderedSources
     private static readonly HashSet<string> OrderPreserving = new(StringComparer.Ordinal)
     {
         "Append", "AsEnumerable", "Cast", "Chunk", "Concat", "CountBy", "DefaultIfEmpty", "Distinct", "DistinctBy", "Except", "ExceptBy",
-        "GroupBy", "GroupJoin", "Index", "Intersect", "IntersectBy", "Join", "OfType", "Prepend", "Reverse", "Select", "SelectMany",
-        "ToArray", "ToList", "ToLookup", "Union", "UnionBy", "Where",
+        "GroupBy", "GroupJoin", "Index", "Intersect", "IntersectBy", "Join", "LeftJoin", "OfType", "Prepend", "Reverse", "RightJoin",
+        "Select", "SelectMany", "ToArray", "ToList", "ToLookup", "Union", "UnionBy", "Where",
     };
 
     /// <summary>Whether the order of a sequence comes from a hash table.</summary>
@@ -41,6 +41,7 @@ internal static class UnorderedSources
             return EnumeratesByHashCode(operation.Type!) || HasOtherHistory(operation, body, depth);
         return operation switch
         {
+            { Type.Name: "IGrouping" } when GroupsOf(operation, body) is { } groups => IsUnordered(groups, body, depth + 1),
             IConditionalOperation conditional =>
                 IsUnordered(conditional.WhenTrue, body, depth + 1) || IsUnordered(conditional.WhenFalse, body, depth + 1),
             ICoalesceOperation coalesce => IsUnordered(coalesce.Value, body, depth + 1) || IsUnordered(coalesce.WhenNull, body, depth + 1),
@@ -56,14 +57,45 @@ internal static class UnorderedSources
                 Sequences(call).Concat(Flattened(call)).Any(sequence => IsUnordered(sequence, body, depth + 1)),
             IInvocationOperation call when IsImmutableCopy(call) => IsUnordered(Source(call), body, depth + 1),
             // Recursive helpers would multiply the paths, so a call counts for many steps.
-            IInvocationOperation { Type.Name: "IEnumerable" } call => body.Source?.ReturnedBy(call.TargetMethod)
-                .Any(returned => IsUnordered(returned.Value, returned.Body, depth + 6)) == true,
+            IInvocationOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection" } call => Returns(call.TargetMethod),
+            IPropertyReferenceOperation { Type.Name: "IEnumerable" or "IReadOnlyCollection", Property.GetMethod: { } getter } =>
+                Returns(getter),
             IObjectCreationOperation { Arguments.Length: 1 } copy when IsOrderedCopy(copy.Type) =>
                 IsUnordered(copy.Arguments[0].Value, body, depth + 1),
             ICollectionExpressionOperation collection when !IsSorted(collection.Type) =>
                 collection.Elements.OfType<ISpreadOperation>().Any(spread => IsUnordered(spread.Operand, body, depth + 1)),
             _ => false,
         };
+
+        bool Returns(IMethodSymbol method) =>
+            body.Source?.ReturnedBy(method).Any(returned => IsUnordered(returned.Value, returned.Body, depth + 6)) == true;
+    }
+
+    /// <summary>Whether a value is a variable's own sequence after steps that keep its order: <c>found = found.Where(…)</c>.</summary>
+    public static bool KeepsOrderOf(ILocalSymbol local, IOperation? value) => Body.Unwrap(value) switch
+    {
+        IInvocationOperation call => IsLinq(call.TargetMethod)
+            && OrderPreserving.Contains(call.TargetMethod.Name)
+            && KeepsOrderOf(local, Source(call)),
+        var other => other is ILocalReferenceOperation used && SymbolEqualityComparer.Default.Equals(used.Local, local),
+    };
+
+    /// <summary>The sequence of groups from which a loop or a function of LINQ takes one. Sorting the groups doesn't sort within.</summary>
+    private static IOperation? GroupsOf(IOperation group, Body body)
+    {
+        IOperation? groups = group is ILocalReferenceOperation local ? body.SourceOf(local.Local) : null;
+        for (IOperation? outer = group; outer is not null && group is IParameterReferenceOperation given; outer = outer.Parent)
+        {
+            if (outer is IAnonymousFunctionOperation { Parent.Parent.Parent: IInvocationOperation call } function
+                && SymbolEqualityComparer.Default.Equals(function.Symbol, given.Parameter.ContainingSymbol)
+                && IsLinq(call.TargetMethod))
+                groups = Source(call);
+        }
+
+        while (Body.Unwrap(groups) is IInvocationOperation { TargetMethod.Name: not ("GroupBy" or "ToLookup") } step
+            && IsLinq(step.TargetMethod))
+            groups = Source(step);
+        return groups;
     }
 
     /// <summary>
