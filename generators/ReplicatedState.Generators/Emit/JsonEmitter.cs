@@ -118,8 +118,10 @@ internal static class JsonEmitter
     {
         TypeUse use = parameter.Type!.Value;
         string? write = parameter.DefaultValue is { } value ? WriteDefault(use, parameter.TypeName, value, codecs)
-            : isParams && !use.IsNullable ? WriteEmpty(codecs[use])
+            : isParams ? WriteEmpty(codecs[use])
             : null;
+        if (parameter.Since > 0)
+            write ??= Lambda("writer.WriteNil();"); // without code, it could be left out only at the end
         return NewMember(parameter.Name.TrimStart('@'), use, write, mayBeLeftOut: parameter.Since > 0);
     }
 

@@ -34,7 +34,7 @@ internal static class ObjectCreation
         bool needsNoArguments = !isPlain && !constructor.HasAttribute(KnownNames.SerializationConstructor)
             && type.InstanceConstructors
                 .Any(candidate => candidate.Parameters.IsEmpty && types.Compilation.IsSymbolAccessibleWithin(candidate, types.Scope))
-            && carried.All(place => ObjectParser.RoleOf(slots[place]!, types) is not null);
+            && carried.All(place => MemberParser.RoleOf(slots[place]!, types) is not null);
         CreationModel creation = needsNoArguments
             ? DistributeMembers(slots, carried, [], types)
             : DistributeMembers(slots, carried, ArgumentsOf(members), types) with
@@ -107,7 +107,7 @@ internal static class ObjectCreation
         foreach (int place in carried.OrderBy(place => Accessors.HasLogicInSetter(slots[place]!)))
         {
             bool isArgument = arguments.Contains(place);
-            MemberRole? role = ObjectParser.RoleOf(slots[place]!, types);
+            MemberRole? role = MemberParser.RoleOf(slots[place]!, types);
             if (role == MemberRole.Initializer
                 && (!isArgument || slots[place] is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }))
                 initializers.Add(place);

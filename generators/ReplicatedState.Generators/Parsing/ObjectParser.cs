@@ -15,8 +15,6 @@ namespace ReplicatedState.Generators.Parsing;
 /// </remarks>
 internal static class ObjectParser
 {
-    private const string SetsRequiredMembers = "System.Diagnostics.CodeAnalysis.SetsRequiredMembersAttribute";
-
     /// <summary>Why no type of this kind can be encoded, or null.</summary>
     public static string? Refusal(INamedTypeSymbol type) => type switch
     {
@@ -78,7 +76,7 @@ internal static class ObjectParser
         }
 
         bool isCreatable = constructor.Parameters.IsEmpty
-            && RunsInitializers(constructor)
+            && MemberParser.RunsInitializers(constructor)
             && !slots.Any(static slot => slot is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true });
         var members = new List<MemberModel>();
         foreach (ISymbol? slot in slots)
@@ -89,7 +87,7 @@ internal static class ObjectParser
                 continue;
             }
 
-            if (ParseMember(slot, constructor, types, out reason) is not { } member)
+            if (MemberParser.Parse(slot, constructor, types, out reason) is not { } member)
             {
                 reason = $"has the member '{slot.Name}', which {reason}";
                 return null;
@@ -184,7 +182,7 @@ internal static class ObjectParser
     /// <summary>C# lets nobody create the object without setting such a member.</summary>
     private static string? UnsetRequiredMember(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots)
     {
-        if (type.InstanceConstructors.Any(static constructor => constructor.HasAttribute(SetsRequiredMembers)))
+        if (type.InstanceConstructors.Any(static constructor => constructor.HasAttribute(MemberParser.SetsRequiredMembers)))
             return null;
         for (INamedTypeSymbol? declaring = type; declaring is not null; declaring = declaring.BaseType)
         {
@@ -209,76 +207,6 @@ internal static class ObjectParser
             constructor.DeclaringSyntaxReferences.Any(static reference => reference.GetSyntax() is TypeDeclarationSyntax));
         return primary?.Parameters.FirstOrDefault(parameter => !slots.Any(slot => slot is not null && Matches(parameter, slot)))?.Name;
     }
-
-    private static MemberModel? ParseMember(ISymbol slot, IMethodSymbol constructor, TypeParser types, out string? reason)
-    {
-        ITypeSymbol type = slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type;
-        if (!types.Compilation.IsSymbolAccessibleWithin((slot as IPropertySymbol)?.GetMethod ?? slot, types.Scope))
-        {
-            reason = "isn't accessible from the machine";
-            return null;
-        }
-
-        if (types.Find(type, out reason, slot.FindAttribute(KnownNames.MessagePackFormatter)) is not { } use)
-        {
-            reason = $"is of type {type.ToShortName()}, which {reason}";
-            return null;
-        }
-
-        IParameterSymbol? parameter = constructor.Parameters.FirstOrDefault(candidate => Matches(candidate, slot));
-        MemberRole? role = parameter is not null ? MemberRole.Constructor : RoleOf(slot, types);
-        if (role is null)
-        {
-            reason = "can neither be set nor passed to the constructor, and would be lost; "
-                + "give it a setter that the machine can access, or a constructor parameter of its name and type";
-            return null;
-        }
-
-        bool isRequired = parameter is not null && slot is IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true }
-            && !constructor.HasAttribute(SetsRequiredMembers);
-        ExpressionSyntax? initializer = parameter is null && RunsInitializers(constructor) ? MemberInitializer.Of(slot) : null;
-        bool isFollowedByCode = constructor.Parameters.IsEmpty && MemberInitializer.IsFollowedByCode(constructor);
-        string? text = initializer is null || isFollowedByCode ? null : MemberInitializer.TextOf(initializer);
-        string? defaultValue = parameter is not null ? DefaultValue.Of(parameter, type)
-            : IsOptional(slot) && initializer is null && !isFollowedByCode && (use.IsNullable || type.IsValueType) ? "default"
-            : IsOptional(slot) ? text : null;
-        bool isConstructed = parameter is null && initializer is null && IsOptional(slot)
-            && ConstructedValue.IsSet(slot, constructor, out text);
-        return new MemberModel(
-            slot.Name, use, type.ToDeclaredName(), role.Value, parameter?.Ordinal ?? -1, defaultValue, IsRequired: isRequired)
-        {
-            HasInitializer = initializer is not null
-                || (isFollowedByCode && (use.IsNullable || MemberInitializer.IsSetByCode(slot, constructor))),
-            NullForgiving = parameter is { Type: { IsReferenceType: true, NullableAnnotation: NullableAnnotation.NotAnnotated } }
-                && type.NullableAnnotation == NullableAnnotation.Annotated
-                ? "!"
-                : "",
-            Initializer = text,
-            IsSetByConstructor = isConstructed,
-        };
-    }
-
-    /// <summary>
-    /// Whether a new object may be created without the property, which can't be set afterwards. Properties of other assemblies don't count,
-    /// because their initializers are unknown.
-    /// </summary>
-    private static bool IsOptional(ISymbol slot) =>
-        slot is IPropertySymbol { IsRequired: false, SetMethod.IsInitOnly: true, DeclaringSyntaxReferences.IsEmpty: false };
-
-    /// <summary>Whether initializers run. They don't in a struct without a constructor of its own, whose fields are all zero.</summary>
-    private static bool RunsInitializers(IMethodSymbol constructor) =>
-        !(constructor.ContainingType.IsValueType && constructor.IsImplicitlyDeclared);
-
-    /// <summary>How a member is set without the constructor; null if it can't be.</summary>
-    public static MemberRole? RoleOf(ISymbol slot, TypeParser types) => slot switch
-    {
-        IFieldSymbol { IsReadOnly: true } => null,
-        IFieldSymbol { IsRequired: true } or IPropertySymbol { IsRequired: true } => MemberRole.Initializer,
-        IFieldSymbol => MemberRole.Assignment,
-        IPropertySymbol { SetMethod: { } setter } when types.Compilation.IsSymbolAccessibleWithin(setter, types.Scope) =>
-            setter.IsInitOnly ? MemberRole.Initializer : MemberRole.Assignment,
-        _ => null,
-    };
 
     /// <summary>
     /// Members that are assigned after construction must be encoded after all others. One that isn't is set by the object initializer

@@ -90,6 +90,9 @@ public sealed class JsonCall
             throw scope.Mismatch("an object of parameters by their names", payload);
         JsonElement[] given = _parameters.Match(payload.ValueKind == JsonValueKind.Object ? payload : default, scope);
         int count = _parameters.CountOf(given);
+        // As the typed client does, so that the call is accepted before the version of such an argument is in effect.
+        while (count > 0 && _parameters.IsOmissibleDefault(given, count - 1, scope))
+            count--;
         var writer = new MessagePackWriter(into);
         CallFormat.WriteHeader(ref writer, _id, count);
         for (int i = 0; i < count; i++)

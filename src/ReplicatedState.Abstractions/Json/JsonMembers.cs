@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 using MessagePack;
 
@@ -111,6 +112,21 @@ internal sealed class JsonMembers
     /// <summary>Whether a member is missing in JSON and may be omitted from the encoding.</summary>
     public bool IsLeftOut(JsonElement[] given, int index) =>
         given[index].ValueKind == JsonValueKind.Undefined && _members[index].MayBeLeftOut;
+
+    /// <summary>Whether a member may be omitted from the encoding, and has its default.</summary>
+    public bool IsOmissibleDefault(JsonElement[] given, int index, JsonScope scope)
+    {
+        if (_members[index] is not { MayBeLeftOut: true, Default: { } writeDefault })
+            return false;
+        ArrayBufferWriter<byte> actual = new(), usual = new();
+        var writer = new MessagePackWriter(actual);
+        Encode(index, given, ref writer, scope);
+        writer.Flush();
+        writer = new MessagePackWriter(usual);
+        writeDefault(ref writer);
+        writer.Flush();
+        return actual.WrittenSpan.SequenceEqual(usual.WrittenSpan);
+    }
 
     /// <summary>Writes one member: the given value, or its default.</summary>
     public void Encode(int index, JsonElement[] given, ref MessagePackWriter writer, JsonScope scope)

@@ -151,6 +151,18 @@ public sealed class MissingMembersTests
         "record R(int A) { public DateTimeOffset B { get; set; } = DateTimeOffset.Parse(\"2030-01-01T00:00:00Z\"); }",
         """{"a": 1}""",
         "91 01")]
+    [InlineData(
+        "class R { public R(string a) { A = a; B = a; } public string A { get; } public string? B { get; set; } }",
+        """{"a": "a"}""",
+        "91 A161")]
+    [InlineData(
+        "class R { public R(int a) { A = a; if (a > 0) B = true; } public int A { get; } public bool B { get; set; } = false; }",
+        """{"a": 1}""",
+        "91 01")]
+    [InlineData(
+        "class R { public R(int a) { A = a; B = new(); } public int A { get; } public List<int> B { get; set; } }",
+        """{"a": 1}""",
+        "91 01")]
     public void A_missing_member_gets_its_default(string type, string json, string expected) =>
         Assert.Equal(
             expected.Replace(" ", "", StringComparison.Ordinal),
@@ -252,6 +264,31 @@ public sealed class MissingMembersTests
         Assert.Equal("93010107", Convert.ToHexString(call.Encode("""{"value": 1, "more": 7}""")));
         Assert.Equal("94010105C0", Convert.ToHexString(call.Encode("""{"value": 1, "most": null}""")));
     }
+
+    [Theory]
+    [InlineData("""{"value": 1, "limit": 5}""", "940101C005")]
+    [InlineData("""{"value": 1, "branch": "b", "limit": 0}""", "930101A162")]
+    [InlineData("""{"value": 1, "branch": null, "limit": 0}""", "920101")]
+    [InlineData("""{"value": 1, "limit": 0}""", "920101")]
+    public void Arguments_of_later_versions_that_have_their_defaults_are_encoded_as_by_the_typed_client(string json, string expected) =>
+        Assert.Equal(expected, Convert.ToHexString(Load("""
+            [ReplicatedStateMachine("m", Version = 3)]
+            public sealed partial class M
+            {
+                [State(1)] private int _a;
+                [Command(Id = 1)] public void Put(int value, [Since(2)] string? branch = null, [Since(3)] int limit = 0) => _a = value;
+            }
+            """).Encode(json)));
+
+    [Fact]
+    public void A_missing_params_argument_is_empty_although_it_could_be_null() => Assert.Equal("920190", Convert.ToHexString(Load("""
+        [ReplicatedStateMachine("m")]
+        public sealed partial class M
+        {
+            [State(1)] private int _a;
+            [Command(Id = 1)] public void Put(params string[]? tags) => _a++;
+        }
+        """).Encode("{}")));
 
     private static JsonCall CallOf(string type) => Load($$"""
         {{(type.StartsWith('[') ? type : "public " + type)}}{{(type.EndsWith('}') ? "" : ";")}}
