@@ -52,11 +52,15 @@ internal sealed class Database : IDisposable
 
     public void Dispose() => _source.Dispose();
 
+    private static bool HoldsMore(string host) =>
+        host.Contains('=', StringComparison.Ordinal) || host.Contains("://", StringComparison.Ordinal);
+
     private static NpgsqlConnectionStringBuilder Parse(string text)
     {
         try
         {
-            if (new NpgsqlConnectionStringBuilder(text) is { Host.Length: > 0 } settings)
+            // In libpq's form, with spaces between the keys, all the rest would be the host, which messages name.
+            if (new NpgsqlConnectionStringBuilder(text) is { Host: { Length: > 0 } host } settings && !HoldsMore(host))
                 return settings;
         }
         catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)
@@ -64,7 +68,9 @@ internal sealed class Database : IDisposable
             // Npgsql's message may quote a part of the password.
         }
 
-        string cause = text.Contains("://", StringComparison.Ordinal) ? "is a URL" : "has no Host, an unknown keyword or an invalid value";
+        string cause = text.Contains("://", StringComparison.Ordinal) ? "is a URL"
+            : text.Count('=') > 1 && !text.Contains(';', StringComparison.Ordinal) ? "has no semicolons between its keys"
+            : "has no Host, an unknown keyword or an invalid value";
         throw new InvalidConfigurationException(
             $"{Keys}connection_string {cause}. Write it as Host=db;Port=5432;Database=shop;Username=shop;Password='secret'.");
     }

@@ -25,6 +25,7 @@ public sealed class PostgresLogStore : ILogStore
     private readonly Session _reader;
     private Dictionary<GroupId, PostgresGroup> _groups = [];
     private long _unsyncedBytes;
+    private bool _hasUnsyncedSnapshot;
     private int _writerConnections;
     private volatile StorageFailedException? _failure;
     private volatile bool _disposed;
@@ -33,7 +34,7 @@ public sealed class PostgresLogStore : ILogStore
     {
         _database = database;
         _writer = new SchemaWriter(directory, link, database, logger);
-        _reader = new Session(database, connection => _writer.Check(connection), logger);
+        _reader = new Session(database, _writer.CheckReader, logger);
     }
 
     /// <inheritdoc/>
@@ -113,6 +114,8 @@ public sealed class PostgresLogStore : ILogStore
         try
         {
             _writer.Commit(_changed);
+            if (_hasUnsyncedSnapshot)
+                _writer.SaveLink();
         }
         catch (Exception error)
         {
@@ -126,7 +129,7 @@ public sealed class PostgresLogStore : ILogStore
         }
 
         _changed.Clear();
-        _unsyncedBytes = 0;
+        (_unsyncedBytes, _hasUnsyncedSnapshot) = (0, false);
     }
 
     /// <inheritdoc/>
@@ -235,7 +238,9 @@ public sealed class PostgresLogStore : ILogStore
             _changed.Add(log);
             try
             {
+                ulong snapshot = log.State.Snapshot.Index;
                 change(log);
+                _hasUnsyncedSnapshot |= log.State.Snapshot.Index != snapshot;
             }
             catch (Exception error)
             {

@@ -6,7 +6,9 @@ namespace ReplicatedState.Storage.PostgreSql;
 
 /// <summary>The file that ties a data directory to its schema, so that a node never starts with a foreign, empty or older log.</summary>
 /// <param name="LogId">A random number that the schema holds too.</param>
-/// <param name="Transactions">The schema has committed at least so many. Written when the store opens, reconnects and closes.</param>
+/// <param name="Transactions">
+/// The schema has committed at least so many. Written before the store's first change, after a snapshot, and when it reconnects or closes.
+/// </param>
 /// <param name="Schema">The schema's name.</param>
 internal sealed record SchemaLink(long LogId, long Transactions, string Schema)
 {

@@ -36,6 +36,7 @@ internal sealed class SchemaLock(Database database)
             try
             {
                 connection.Execute("SELECT pg_advisory_lock($1) IS NULL", _key);
+                connection.Execute("RESET lock_timeout");
                 return;
             }
             catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.LockNotAvailable)

@@ -33,6 +33,7 @@ internal sealed class SchemaWriter : IDisposable
     private int _connections;
     private bool _isNewConnection;
     private bool _isOpen;
+    private bool _hasWritten;
     private string? _warning;
 
     public SchemaWriter(DataDirectory directory, SchemaLink? link, Database database, ILogger logger)
@@ -58,19 +59,52 @@ internal sealed class SchemaWriter : IDisposable
             Transact(connection, []);
         });
         _isOpen = true;
-        SaveLink();
     }
 
     /// <summary>Commits the unsynced changes of groups.</summary>
     public void Commit(IReadOnlyCollection<PostgresGroup> groups)
     {
+        // Not when the store opens: a tool that only reads a clone must not tie the directory to it.
+        if (!_hasWritten)
+            SaveLink();
+        _hasWritten = true;
         long before = _transactions;
         // A commit whose answer was lost may not have reached a synchronous standby. An empty transaction behind it waits for that.
         _session.Run(connection => Transact(connection, _transactions == before ? groups : []));
     }
 
-    /// <summary>Checks that a server has this log with all its commits, and returns its row. Any thread.</summary>
-    public (long WriterId, long Transactions) Check(NpgsqlConnection connection)
+    /// <summary>Checks a connection for reading. Even a synchronous standby shows a commit only later. Any thread.</summary>
+    public void CheckReader(NpgsqlConnection connection)
+    {
+        RequirePrimary(connection);
+        Check(connection);
+    }
+
+    /// <summary>Records in the data directory how far the schema is, so that no start accepts an older copy of it.</summary>
+    public void SaveLink()
+    {
+        // The next process doesn't know which counts were sent, so it must refuse a server that lacks even unconfirmed ones.
+        SchemaLink link = _link! with { Transactions = Math.Max(_link.Transactions, _transactions), Schema = _database.Schema };
+        if (link != _link)
+            link.Write(_directory);
+        _link = link;
+    }
+
+    public void Dispose()
+    {
+        _session.Dispose();
+        if (_hasWritten)
+            SaveLink();
+    }
+
+    private static void RequirePrimary(NpgsqlConnection connection)
+    {
+        if (connection.Holds("pg_is_in_recovery()"))
+            throw new TimeoutException("the server is a standby that hasn't been promoted");
+    }
+
+    /// <summary>Checks that a server has this log with all its commits, and returns its row.</summary>
+    private (long WriterId, long Transactions) Check(NpgsqlConnection connection)
     {
         long known = Volatile.Read(ref _confirmed);
         if (connection.Query("SELECT format FROM log", static row => row.GetInt32(0)) is not [Format])
@@ -94,22 +128,6 @@ internal sealed class SchemaWriter : IDisposable
         return (writerId, transactions);
     }
 
-    public void Dispose()
-    {
-        _session.Dispose();
-        if (_isOpen)
-            SaveLink();
-    }
-
-    private void SaveLink()
-    {
-        // The next process doesn't know which counts were sent, so it must refuse a server that lacks even unconfirmed ones.
-        SchemaLink link = _link! with { Transactions = Math.Max(_link.Transactions, _transactions), Schema = _database.Schema };
-        if (link != _link)
-            link.Write(_directory);
-        _link = link;
-    }
-
     private void Prepare(NpgsqlConnection connection)
     {
         // If this server has lost commits, the next start must know that too, however this process ends.
@@ -119,8 +137,7 @@ internal sealed class SchemaWriter : IDisposable
         connection.Execute("SET synchronous_commit = on; SET client_min_messages = warning");
         if (connection.Holds("current_setting('fsync') = 'off'"))
             throw Refusal("is on a server with fsync = off, which loses commits in a power failure. Set fsync = on.");
-        if (connection.Holds("pg_is_in_recovery()"))
-            throw new TimeoutException("the server is a standby that hasn't been promoted");
+        RequirePrimary(connection);
         _lock.Take(connection);
         if (connection.Holds("to_regclass('log') IS NULL"))
             Create(connection);

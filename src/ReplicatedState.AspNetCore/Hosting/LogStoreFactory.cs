@@ -27,8 +27,8 @@ internal sealed class LogStoreFactory(NodeConfiguration configuration, TolerantL
         StorageSection storage = configuration.Options.Storage;
         string type = TypeOf(storage);
         LogStoreType.Require(directory, type);
-        if (type is "zonetree" or "journal")
-            MissingLog.RefuseWithoutFiles(directory);
+        if (type != "memory")
+            MissingLog.RefuseWithoutFiles(directory, type == "postgres" ? $"its file {LogStoreType.PostgresFile}" : "the log");
         if (type == "zonetree" && LogStoreType.Of(directory) is null)
             SharedMapping.Require(directory.Disk, directory.Path);
         return type switch

@@ -6,14 +6,14 @@ namespace ReplicatedState.Runtime.Formation;
 /// <summary>Refuses a member that has lost its log. It would vote and acknowledge as if it had promised nothing.</summary>
 internal static class MissingLog
 {
-    /// <summary>Comes before a store of files is opened. That would create an empty log, in the way of the real one.</summary>
+    /// <summary>Comes before a store is opened. That would create an empty log, in the way of the real one.</summary>
     /// <exception cref="StorageFailedException">The directory belongs to a member, and has no file of a log.</exception>
-    public static void RefuseWithoutFiles(DataDirectory directory)
+    public static void RefuseWithoutFiles(DataDirectory directory, string missing)
     {
         if (directory.Disk.ListFiles(directory.LogPath).Count == 0
             && !DirectoryEncryption.HasCopyOfLog(directory)
             && directory.ReadIdentity() is { ClusterGuid: { } cluster, AwaitsLog: false })
-            throw Refusal(directory, cluster, "Put the log back.");
+            throw Refusal(directory, cluster, $"Put {missing} back.");
     }
 
     public static StorageFailedException Refusal(DataDirectory directory, Guid cluster, string remedy) => new(

@@ -117,6 +117,15 @@ public sealed class StorageTypeTests : IDisposable
     public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
         "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public void A_member_without_the_link_to_its_schema_is_refused_before_the_database_is_asked()
+    {
+        WriteIdentityOfMember();
+
+        Assert.Contains(
+            "Put its file POSTGRES back", Assert.Throws<StorageFailedException>(() => Open("postgres")).Message, StringComparison.Ordinal);
+    }
+
     private void WriteIdentityOfMember(bool awaitsLog = false)
     {
         using var directory = DataDirectory.Open(LocalDisk.ForThisSystem(), _data);

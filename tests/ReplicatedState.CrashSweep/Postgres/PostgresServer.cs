@@ -64,6 +64,14 @@ public sealed class PostgresServer : IDisposable
         _shell = null;
     }
 
+    /// <summary>Makes the server a standby that has no primary.</summary>
+    public void RestartAsStandby()
+    {
+        Crash();
+        File.WriteAllText(Path.Combine(_data, "standby.signal"), "");
+        Start();
+    }
+
     /// <summary>Runs statements as the administrator, and returns the first value.</summary>
     public object? Execute(string sql)
     {

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using ReplicatedState.Consensus;
 using ReplicatedState.CrashSweep.Postgres;
 using ReplicatedState.CrashSweep.Workload;
 using ReplicatedState.Storage.PostgreSql;
@@ -134,6 +135,38 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Options.ReconnectTimeout = TimeSpan.Zero; // a second attempt could fail for another cause: the first one's session
         Options.ConnectionString += ";Options=-c default_transaction_read_only=on";
         Refuses("reconnect_timeout has passed: 25006", () => Open());
+    }
+
+    [SkippableFact]
+    public void A_standby_is_not_read()
+    {
+        using var own = new PostgresServer();
+        (Options.ConnectionString, Options.ReconnectTimeout) = (own.ConnectionString, TimeSpan.Zero);
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        own.RestartAsStandby();
+
+        Assert.Contains("is a standby", Assert.Throws<LogReadException>(() => Letters(store)).Message, StringComparison.Ordinal);
+    }
+
+    [SkippableFact]
+    public async Task A_sync_waits_for_a_locked_table()
+    {
+        Options.ReconnectTimeout = TimeSpan.Zero;
+        using PostgresLogStore store = Open();
+        Task maintenance = Task.Run(() => InSchema("""
+            DO $$ BEGIN
+                LOCK TABLE log;
+                WHILE NOT EXISTS (SELECT FROM pg_locks WHERE NOT granted) LOOP PERFORM pg_sleep(0.01); END LOOP;
+                PERFORM pg_sleep(1);
+            END $$
+            """));
+        WaitFor("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+
+        Add(store, "a");
+
+        await maintenance;
+        Assert.Equal("a", Letters(store));
     }
 
     [SkippableFact]

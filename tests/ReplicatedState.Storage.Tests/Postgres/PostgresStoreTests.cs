@@ -49,6 +49,8 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
 
     [SkippableTheory]
     [InlineData("postgres://shop:hunter2@db.invalid/shop", "is a URL")]
+    [InlineData("Host=postgres://shop:hunter2@db.invalid/shop", "is a URL")]
+    [InlineData("host=/absent user=shop password=hunter2", "no semicolons")]
     [InlineData("{0};Password=a;hunter2=b", "unknown keyword")]
     [InlineData("{0};Port=hunter2", "invalid value")]
     [InlineData("{0};Username=unknown;Password=hunter2", "password authentication failed")]
@@ -130,6 +132,41 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
     }
 
     [SkippableFact]
+    public void Reading_a_clone_of_the_schema_leaves_the_original_usable()
+    {
+        using (PostgresLogStore store = Open())
+            Add(store, "a");
+        string original = Options.Schema;
+        Options.Schema = Clone();
+        for (int look = 0; look < 2; look++)
+        {
+            using PostgresLogStore clone = Open();
+            Assert.Equal("a", Letters(clone));
+        }
+
+        Options.Schema = "";
+        using PostgresLogStore again = Open();
+        Add(again, "b");
+
+        Assert.Equal(2L, Server.Execute($"SELECT count(*) FROM {original}.entries"));
+    }
+
+    [SkippableFact]
+    public void After_a_kill_a_clone_from_before_the_last_snapshot_is_refused()
+    {
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        string clone = Clone();
+        Add(store, "b");
+        store.SetSnapshot(Group, Snapshot(2, 1));
+        store.Sync();
+
+        Options.Schema = clone;
+
+        Refuses("has lost commits", () => Open(Disk.Copy(2)));
+    }
+
+    [SkippableFact]
     public void A_second_node_on_the_schema_is_refused_while_the_first_runs_and_afterwards()
     {
         using (PostgresLogStore first = Open())
@@ -194,5 +231,14 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal([true, true, false], [again.Maintain(), again.Maintain(), again.Maintain()]);
         Assert.Equal(2L, InSchema("SELECT count(*) FROM entries"));
         Assert.Equal("yz", Letters(again));
+    }
+
+    private string Clone()
+    {
+        string clone = $"{Options.Schema}_clone";
+        Server.Execute($"CREATE SCHEMA {clone}");
+        foreach (string table in (string[])["log", "groups", "entries"])
+            InSchema($"CREATE TABLE {clone}.{table} (LIKE {table} INCLUDING ALL); INSERT INTO {clone}.{table} TABLE {table}");
+        return clone;
     }
 }
