@@ -80,6 +80,13 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
             return;
         }
 
+        // A session's id is a log index, which the successor of a retired machine gives to another client.
+        if (request is { Session: not 0, Consistency.Token.Group: not 0 and var group } && group != replica.Id.Value)
+        {
+            Reject(request, ReplyStatus.SessionExpired, $"The session belongs to group {group}, and the machine is group {replica.Id}.");
+            return;
+        }
+
         if (request.Kind is RequestKind.Command && !IsAcceptable(replica, request))
             return;
         if (!replica.Parts.Completions.TryAdmit(request))

@@ -18,6 +18,8 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
 
     public string MemberAddresses => node.ClientAddresses?.All ?? "";
 
+    public int MemberCount => node.ClientAddresses?.MemberCount ?? 0;
+
     NodeIdentity? IRequestSink.Identity => ((IRequestSink)node).Identity;
 
     void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => ((IRequestSink)node).CountRefused(request, status);

@@ -99,6 +99,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
                 Machine = Route.Machine,
                 Session = _slot.Session?.Id ?? 0,
                 Owner = _slot.Session,
+                Consistency = _slot.Session?.Origin ?? default,
                 Sequence = _slot.Sequence,
                 AcknowledgedUpTo = acknowledged,
                 IdempotencyKey = _key,

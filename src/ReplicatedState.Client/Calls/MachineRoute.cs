@@ -157,7 +157,7 @@ internal sealed class MachineRoute
         outcome.Reply.Body.Dispose();
     }
 
-    private async Task<ulong> OpenSessionAsync()
+    private async Task<ClientSession> OpenSessionAsync()
     {
         var call = new SessionCall(_environment, this, ClientCallKind.OpenSession, session: null);
         AttemptOutcome outcome = await call.AttemptAsync(CancellationToken.None).ConfigureAwait(false);
@@ -168,6 +168,6 @@ internal sealed class MachineRoute
         }
 
         outcome.Reply.Body.Dispose();
-        return outcome.Error is { } error ? throw error : outcome.Reply.Index;
+        return outcome.Error is { } error ? throw error : new ClientSession(outcome.Reply.Index, outcome.Reply.Group);
     }
 }

@@ -19,6 +19,7 @@ internal sealed class SessionCall(CallEnvironment environment, MachineRoute rout
             Machine = route.Machine,
             Session = session?.Id ?? 0,
             Owner = session,
+            Consistency = session?.Origin ?? default,
             Timeout = AttemptTimeout,
             TimeoutInQueue = Remaining,
         },

@@ -64,6 +64,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>Whether a new connection to the same address may reach another node.</summary>
     public bool IsThroughGateway => _isThroughGateway;
 
+    /// <summary>The number of members that a gateway has named when the stream opened; otherwise 0.</summary>
+    public int MembersBehindGateway => ClientProtocol.SizeIn(_call?.Headers.GetValue(ClientProtocol.GatewayHeader)) ?? 0;
+
     /// <summary>Whether the node has given a refusal that another node might not give.</summary>
     public bool IsNodeUnavailable => _isNodeUnavailable;
 

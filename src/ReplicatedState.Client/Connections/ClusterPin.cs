@@ -24,6 +24,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     private readonly Dictionary<string, (long At, ClusterIdentity Found)> _missed = new(StringComparer.OrdinalIgnoreCase);
 
     private string[] _members = [];
+    private int _membersBehindGateway;
     private long? _foundOtherAt;
     private string? _clusterId = options.ClusterId;
     private ClusterIdentity _identity;
@@ -36,7 +37,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     /// <summary>Changes when a move to another cluster begins, and when it ends. Streams from before a change take no more calls.</summary>
     public int Moves => _moves;
 
-    /// <summary>Notes that a session is opened whose client wouldn't hear of a move. Its id may be another's in the next cluster.</summary>
+    /// <summary>Notes a session or a watch whose client wouldn't hear of a move. Its index is another's in the next cluster.</summary>
     public void StayForGood() => _staysForGood = true;
 
     /// <summary>Notes an address that the client will try.</summary>
@@ -109,6 +110,7 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
                 _moves++;
             }
 
+            _membersBehindGateway = stream.MembersBehindGateway;
             NoteContact();
             return null;
         }
@@ -125,14 +127,16 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     {
         if (options.OwnNode is not null)
             return false;
+        // Members behind a load balancer share one address, and one stray node there says nothing about them.
+        int size = Math.Max(_members.Length, _membersBehindGateway);
         int taken = _members.Count(member => _missed.GetValueOrDefault(member).Found == named);
-        if (named.Epoch > _identity.Epoch || taken > _members.Length / 2)
+        if (named.Epoch > _identity.Epoch || taken > size / 2)
             return true;
 
         // Only attempts after the wait count, because the client may have been idle while the members came back.
         long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
         return _known.Where(address => !IsFormerMember(address)).Append(foundAt).All(address => _missed.TryGetValue(address, out var miss)
-            && (_members.Length <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
+            && (size <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
     }
 
     private bool IsFormerMember(string address) =>

@@ -27,7 +27,7 @@ public readonly struct ClientRequest
     /// </summary>
     public ReadOnlyMemory<byte> IdempotencyKey { get; init; }
 
-    /// <summary>Queries: the consistency.</summary>
+    /// <summary>Queries: the consistency. Calls with a <see cref="Session"/>: its token names the session's group.</summary>
     public ReadConsistency Consistency { get; init; }
 
     /// <summary>Queries: whether the result is a sequence to be returned in pages.</summary>

@@ -89,7 +89,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (request.Kind == ClientCallKind.OpenSession && _onMove is null)
+        if (request.Kind is ClientCallKind.OpenSession or ClientCallKind.Watch && _onMove is null)
             _cluster.StayForGood();
         CallStream? stream = Stream();
 

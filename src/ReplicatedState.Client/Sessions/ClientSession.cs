@@ -10,7 +10,7 @@ namespace ReplicatedState.Client.Sessions;
 /// A sequence number is finished when its call will never be sent again: it was answered, refused, abandoned or cancelled. Whether the
 /// group executed the command doesn't matter, because the group never executes a sequence number that was already acknowledged.
 /// </remarks>
-internal sealed class ClientSession(ulong id)
+internal sealed class ClientSession(ulong id, uint group = 0)
 {
     /// <summary>The maximum number of sequence numbers above the acknowledged one. The group has the same limit.</summary>
     public const int Window = 4096;
@@ -22,6 +22,9 @@ internal sealed class ClientSession(ulong id)
 
     /// <summary>The session's id: the index of the log entry that opened it.</summary>
     public ulong Id { get; } = id;
+
+    /// <summary>Names the session's group in its calls. The successor of a retired machine gives the same ids to other clients.</summary>
+    public ReadConsistency Origin { get; } = group == 0 ? default : ReadConsistency.AtLeast(new SessionToken(group, 0, 0));
 
     /// <summary>All sequence numbers up to this one are finished. May be read without the lock, because it only grows.</summary>
     public ulong AcknowledgedUpTo => Volatile.Read(ref _acknowledgedUpTo);

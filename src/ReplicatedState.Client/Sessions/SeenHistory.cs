@@ -6,9 +6,9 @@ internal sealed class SeenHistory(SessionToken token)
     private readonly Lock _gate = new();
     private SessionToken _token = token;
 
-    // Copies for reading without the lock. The index is written first, so it is never of an earlier epoch than the one read before it.
+    // Copies for reading without the lock. The index is written first, so it is never of an earlier history than the one read before it.
     private ulong _index = token.Index;
-    private uint _epoch = token.Epoch;
+    private ulong _history = HistoryOf(token.Epoch, token.Group);
 
     /// <summary>The state that has been seen.</summary>
     public SessionToken Token
@@ -26,16 +26,17 @@ internal sealed class SeenHistory(SessionToken token)
 
     /// <summary>
     /// Records the state that a reply has seen. Replies arrive in any order, so the index only grows, unless the cluster was recovered from
-    /// an older state.
+    /// an older state, or the machine was retired and began anew.
     /// </summary>
     public void Note(in EndpointReply reply)
     {
         // Most queries see nothing new, and their threads needn't meet here.
-        if (reply.Epoch == Volatile.Read(ref _epoch) && reply.Index <= Volatile.Read(ref _index))
+        ulong history = HistoryOf(reply.Epoch, reply.Group);
+        if (history == Volatile.Read(ref _history) && reply.Index <= Volatile.Read(ref _index))
             return;
         lock (_gate)
         {
-            if (reply.Epoch > _token.Epoch || (reply.Epoch == _token.Epoch && reply.Index > _token.Index))
+            if (history > _history || (history == _history && reply.Index > _token.Index))
                 Set(new SessionToken(reply.Group, reply.Epoch, reply.Index));
         }
     }
@@ -53,10 +54,13 @@ internal sealed class SeenHistory(SessionToken token)
         }
     }
 
+    /// <summary>Epochs only rise, and within one, so do the ids of groups.</summary>
+    private static ulong HistoryOf(uint epoch, uint group) => ((ulong)epoch << 32) | group;
+
     private void Set(SessionToken seen)
     {
         _token = seen;
         Volatile.Write(ref _index, seen.Index);
-        Volatile.Write(ref _epoch, seen.Epoch);
+        Volatile.Write(ref _history, HistoryOf(seen.Epoch, seen.Group));
     }
 }

@@ -10,7 +10,7 @@ namespace ReplicatedState.Client.Sessions;
 /// <param name="open">Opens a session with the group and returns its id.</param>
 /// <param name="close">Closes a session that is used no more, unless it is abandoned first.</param>
 /// <param name="time">The client's clock.</param>
-internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Task> close, TimeProvider time)
+internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSession, Task> close, TimeProvider time)
 {
     /// <summary>A further session is closed after it was unused for one to two of these.</summary>
     public static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(15);
@@ -231,14 +231,14 @@ internal sealed class SessionPool(Func<Task<ulong>> open, Func<ClientSession, Ta
         try
         {
             // All callers share the opening, so the async-locals of one caller must not flow into it, and no caller's token cancels it.
-            Task<ulong> opening;
+            Task<ClientSession> opening;
             using (DetachedFlow.Enter())
                 opening = open();
-            ulong id = await opening.ConfigureAwait(false);
+            ClientSession session = await opening.ConfigureAwait(false);
             lock (_gate)
             {
                 if (!_isOpeningAbandoned)
-                    _sessions.Add(new ClientSession(id));
+                    _sessions.Add(session);
                 _hasOpeningFailed = false;
                 if (_sessions.Count > 1)
                     StartTrimming();

@@ -23,7 +23,10 @@ internal static class ClientProtocol
     /// </summary>
     public const string MessageSizeHeader = "max-message-size";
 
-    /// <summary>The header with which a node says that the dialled address may lead to another node on the next connection.</summary>
+    /// <summary>
+    /// The header with which a node says that the dialled address may lead to another node on the next connection. Its value is the number
+    /// of members, which may share that address. Earlier releases send 1.
+    /// </summary>
     public const string GatewayHeader = "consensus-gateway";
 
     /// <summary>The header of a member's own client, whose calls no node forwards. An outdated name could lead them in a circle.</summary>

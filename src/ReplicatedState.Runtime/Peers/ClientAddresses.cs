@@ -11,6 +11,9 @@ internal sealed class ClientAddresses(Handshake handshake, ClusterView view)
     /// <summary>The different addresses, separated by commas.</summary>
     public string All => Current().All;
 
+    /// <summary>The number of members, whether they share an address or not.</summary>
+    public int MemberCount => view.State.Members.Count;
+
     /// <summary>The address of a member; null if it has none, or hasn't greeted this process.</summary>
     public string? Of(string name) => Current().ByName.GetValueOrDefault(name);
 

@@ -30,7 +30,7 @@ public abstract class NodeRequest
     /// <summary>The caller's trace context, as in the W3C header <c>traceparent</c>; null for none. It never enters the log.</summary>
     public string? TraceParent { get; set; }
 
-    /// <summary>Queries: how recent the state has to be.</summary>
+    /// <summary>Queries: how recent the state has to be. Calls with a <see cref="Session"/>: its token may name their group.</summary>
     public ReadConsistency Consistency { get; set; }
 
     /// <summary>Queries: whether the result is a sequence that is returned in pages.</summary>

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -26,8 +27,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         IRequestSink node = SinkFor(stream.Request);
         var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses, transport.Settings.ReplyBytesMax);
         Metadata headers = ClientProtocol.Accept(transport.Settings.MaxMessageSize);
-        if (node is IClientGateway)
-            headers.Add(ClientProtocol.GatewayHeader, "1");
+        if (node is IClientGateway gateway)
+            headers.Add(ClientProtocol.GatewayHeader, gateway.MemberCount.ToString(CultureInfo.InvariantCulture));
         if (transport.Settings.ClusterId is { } cluster)
             headers.Add(ClientProtocol.ClusterHeader, cluster);
         if (node.Identity is { } own)

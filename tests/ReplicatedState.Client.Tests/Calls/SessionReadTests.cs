@@ -64,6 +64,30 @@ public sealed class SessionReadTests
     }
 
     [Fact]
+    public async Task The_session_token_follows_the_successor_of_a_retired_machine_and_does_not_return()
+    {
+        var replies = new Queue<EndpointReply>([Seen(5000), Seen(7) with { Group = 4 }, Seen(5001)]);
+        await using var client = new TestClient(new ScriptedCluster(_ => replies.Dequeue()));
+
+        while (replies.Count > 0)
+            await client.QueryAsync("q", ReadConsistency.Local);
+
+        Assert.Equal(new SessionToken(4, 1, 7), client.Client.Machine().SessionToken);
+    }
+
+    [Fact]
+    public async Task The_calls_of_a_session_name_the_group_that_opened_it()
+    {
+        var cluster = new ScriptedCluster(static _ => Seen(12)) { OpensSessions = false };
+        await using (var client = new TestClient(cluster))
+            await client.CommandAsync("x");
+
+        Assert.Equal(
+            [(ClientCallKind.OpenSession, 0U), (ClientCallKind.Command, 3U), (ClientCallKind.CloseSession, 3U)],
+            cluster.Log.Select(static sent => (sent.Kind, sent.Consistency.Token.Group)));
+    }
+
+    [Fact]
     public async Task A_rejection_advances_the_session_token_too()
     {
         var cluster = new ScriptedCluster(_ => Reply.Of(ReplyStatus.Rejected, "poor") with { Group = 3, Index = 20 });

@@ -10,7 +10,7 @@ public sealed class SessionPoolTests
     private readonly SessionPool _pool;
     private ulong _opened;
 
-    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(++_opened), CloseAsync, _time);
+    public SessionPoolTests() => _pool = new SessionPool(() => Task.FromResult(new ClientSession(++_opened)), CloseAsync, _time);
 
     private ulong[] Closed => [.. _closing.Select(session => session.Id)];
 
@@ -86,21 +86,21 @@ public sealed class SessionPoolTests
 
         Assert.Equal(2UL, slot.Session!.Id);
 
-        Task<ulong> OpenAsync()
+        Task<ClientSession> OpenAsync()
         {
             if (++_opened > 1)
-                return Task.FromResult(_opened);
+                return Task.FromResult(new ClientSession(_opened));
             var mover = new Thread(pool!.Abandon);
             mover.Start();
             Assert.True(mover.Join(TimeSpan.FromSeconds(30)));
-            return Task.FromResult(_opened);
+            return Task.FromResult(new ClientSession(_opened));
         }
     }
 
     [Fact]
     public async Task Each_command_that_waits_for_a_failed_opening_gets_an_exception_of_its_own()
     {
-        var opening = new TaskCompletionSource<ulong>();
+        var opening = new TaskCompletionSource<ClientSession>();
         var pool = new SessionPool(() => opening.Task, CloseAsync, _time);
         Task[] commands = [.. Enumerable.Range(0, 3).Select(_ => pool.TakeAsync(CancellationToken.None).AsTask())];
 

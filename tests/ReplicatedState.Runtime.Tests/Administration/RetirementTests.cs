@@ -4,6 +4,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
@@ -38,6 +39,38 @@ public sealed class RetirementTests
         cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group(Added) is { HaltReason: null, LeaderName: not null }));
         AssertTotal(cluster, Added, 0);
         AssertTotal(cluster, TestCluster.Machine, 1);
+    }
+
+    [Theory]
+    [InlineData(RequestKind.Command)]
+    [InlineData(RequestKind.CloseSession)]
+    public void A_session_of_a_retired_machine_is_not_taken_for_one_of_its_successor(RequestKind kind)
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: [First, Second]);
+        GroupId retired = cluster.Nodes[0].Group(Added)!.Group;
+        Deploy(cluster, First);
+        Do(cluster, AdministrationAction.RetireMachine, AdministrationStatus.Done, Added);
+        Deploy(cluster, First, Second);
+        TestNode leader = LeaderOf(cluster, Added);
+        TestCall opened = leader.Submit(new TestCall { Kind = RequestKind.OpenSession, Machine = Added });
+        cluster.RunUntil(() => opened.IsComplete);
+
+        Assert.Equal([ReplyStatus.SessionExpired, ReplyStatus.Ok], [Send(retired), Send(leader.Group(Added)!.Group)]);
+
+        ReplyStatus Send(GroupId group)
+        {
+            TestCall call = leader.Submit(new TestCall
+            {
+                Kind = kind,
+                Machine = Added,
+                Session = opened.Index,
+                Sequence = 1,
+                Consistency = ReadConsistency.AtLeast(new SessionToken(group.Value, 0, 0)),
+                Payload = Payload.Of(Tally.Add("a", 1)),
+            });
+            cluster.RunUntil(() => call.IsComplete);
+            return call.Status;
+        }
     }
 
     /// <summary>Its group could elect a leader before the system group does, and acknowledge commands that are then dropped.</summary>

@@ -31,6 +31,28 @@ public sealed class WrappedEndpointTests
         Assert.Empty(restored.Requests);
     }
 
+    [Fact]
+    public async Task An_endpoint_does_not_take_a_watch_to_a_restored_cluster()
+    {
+        ScriptedNode restored = Node(epoch: 1);
+        NodeHost first = await NodeHost.StartAsync(Node(epoch: 0));
+        await using IClientEndpoint endpoint = new Wrapping(new GrpcEndpointFactory(new())).Create(first.Address);
+        var watch = new ClientRequest { Kind = ClientCallKind.Watch };
+        await using (first)
+            Assert.Equal(Delivery.Answered, (await endpoint.SendAsync(watch, default)).Delivery);
+        await using NodeHost second = await NodeHost.StartAsync(restored, port: first.Port);
+
+        EndpointReply reply;
+        do
+        {
+            endpoint.Encourage();
+            reply = await endpoint.SendAsync(watch, default);
+        }
+        while (reply.Delivery != Delivery.Answered && !reply.Message!.Contains("restart this client", StringComparison.Ordinal));
+
+        Assert.Empty(restored.Requests);
+    }
+
     private static ScriptedNode Node(uint epoch) => new(static (_, request) => ScriptedNode.Answer(request, index: 3))
     {
         Identity = new NodeIdentity(Guid.NewGuid(), epoch, new RaftId(1), "n1"),

@@ -1,4 +1,5 @@
 using ReplicatedState.AspNetCore;
+using ReplicatedState.Client;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.Integration.Nodes.Placement;
@@ -51,6 +52,29 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
         int[] all = [.. counts.SelectMany(static seen => seen).Order()];
         Assert.Equal(Enumerable.Range(4, all.Length), all);
         Assert.Equal([Trio.Balancer.Address], Trio.Learned.Distinct());
+    }
+
+    [Fact]
+    public async Task One_connection_to_another_cluster_behind_the_shared_address_does_not_move_a_client()
+    {
+        (int leader, int follower) = await StartAsync();
+        await using var stray = new ProxiedTrio();
+        await stray.StartAsync((_, consensus) => consensus.AdvertiseClient = Trio.Balancer.Address);
+        int other = await stray.LeaderAsync();
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { Trio.Balancer.Address } });
+        var visits = new VisitsClient(client.Machine());
+        await visits.AddAsync();
+        Trio.Balancer.Targets = [stray.BindPorts[other]];
+        await Trio.LoseAsync(follower);
+        int before = Trio.Balancer.Connections.Length;
+
+        Task<int> count = visits.CountAsync().AsTask();
+        await Eventually.HoldsAsync(
+            "further dials", () => Task.FromResult(count.IsCompleted || Trio.Balancer.Connections.Length >= before + 3), () => "");
+        Trio.Balancer.Targets = [Trio.BindPorts[leader]];
+
+        Assert.Equal(1, await count);
     }
 
     [Fact]
