@@ -42,6 +42,10 @@ internal sealed class Body
                 case ISimpleAssignmentOperation { Target: IParameterReferenceOperation target }:
                     _assigned.Add(target.Parameter);
                     break;
+                case IArgumentOperation { Parameter.RefKind: RefKind.Ref or RefKind.Out, Value: ILocalReferenceOperation passed }
+                    when passed.Type is { IsValueType: true }:
+                    _values.Remove(passed.Local);
+                    break;
                 case IForEachLoopOperation loop:
                     foreach (ILocalSymbol element in loop.Locals)
                         _sources[element] = loop.Collection;

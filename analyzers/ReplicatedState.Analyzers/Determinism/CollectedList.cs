@@ -15,7 +15,8 @@ internal static class CollectedList
             .Where(use => use is ILocalReferenceOperation used && SymbolEqualityComparer.Default.Equals(used.Local, local))
             .All(use => (use.Parent is IConversionOperation converted ? converted.Parent : use.Parent) switch
             {
-                IInvocationOperation { TargetMethod.Name: "Add" } or IPropertyReferenceOperation { Property.Name: "Count" } => true,
+                IInvocationOperation { TargetMethod.Name: "Add" } => true,
+                IPropertyReferenceOperation { Property.Name: "Count" } => !filling.Syntax.Span.Contains(use.Syntax.Span),
                 IForEachLoopOperation later =>
                     later.Syntax.SpanStart >= filling.Syntax.Span.End && LoopOrder.Dependence(later, body) is null,
                 _ => false,

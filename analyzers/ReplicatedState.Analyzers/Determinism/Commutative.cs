@@ -17,13 +17,14 @@ internal static class Commutative
         && AreSame(binary.LeftOperand, assignment.Target)
         && !binary.RightOperand.DescendantsAndSelf().Any(part => AreSame(part, assignment.Target));
 
-    /// <summary><c>most = Math.Max(most, one)</c>, or <c>if (one > most) most = one;</c>.</summary>
-    public static bool IsExtremum(ISimpleAssignmentOperation assignment)
+    /// <summary><c>most = Math.Max(most, one)</c>, or <c>if (one > most) most = one;</c> if nothing else reads it meanwhile.</summary>
+    public static bool IsExtremum(ISimpleAssignmentOperation assignment, RunningValues running)
     {
         if (Body.Unwrap(assignment.Value) is IInvocationOperation { TargetMethod: { Name: "Max" or "Min", ContainingType.Name: "Math" } })
             return true;
         IOperation? branch = assignment.Parent?.Parent is IBlockOperation { Operations.Length: 1 } block ? block : assignment.Parent;
         return IsExact(assignment.Target.Type)
+            && running.UsesOf(assignment.Target) == 2
             && branch?.Parent is IConditionalOperation { WhenFalse: null, Condition: IBinaryOperation test }
             && test.OperatorKind is BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual
                 or BinaryOperatorKind.LessThan or BinaryOperatorKind.LessThanOrEqual

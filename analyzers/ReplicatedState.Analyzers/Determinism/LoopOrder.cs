@@ -11,7 +11,7 @@ namespace ReplicatedState.Analyzers.Determinism;
 internal sealed class LoopOrder
 {
     private readonly HashSet<ISymbol> _own = new(SymbolEqualityComparer.Default);
-    private readonly HashSet<ISymbol> _counted = new(SymbolEqualityComparer.Default);
+    private readonly RunningValues _running;
     private readonly Body _body;
     private readonly ILocalSymbol? _element;
     private bool _accumulates;
@@ -36,15 +36,7 @@ internal sealed class LoopOrder
 
         foreach (ILocalSymbol local in loop.Locals)
             _own.Add(local);
-        foreach (IOperation operation in loop.Body.Descendants())
-        {
-            IOperation? target = (operation as IIncrementOrDecrementOperation)?.Target
-                ?? (operation as ICompoundAssignmentOperation)?.Target
-                ?? (operation is ISimpleAssignmentOperation sum && Commutative.IsWrittenOut(sum) ? sum.Target : null);
-            if (target is not null && !IsOwn(target) && SymbolOf(target) is { } counted)
-                _counted.Add(counted);
-        }
-
+        _running = new RunningValues(loop, IsOwn);
         foreach (IOperation operation in loop.Body.DescendantsAndSelf())
         {
             Visit(operation, loop);
@@ -55,6 +47,8 @@ internal sealed class LoopOrder
 
         if (_stopsEarly && _accumulates)
             _reason = "the loop can end early, and the order decides which elements it reaches";
+        else if (_running.Mixed is { } mixed)
+            _reason = $"'{mixed.Syntax}' depends on the order";
     }
 
     /// <summary>Why the order matters; null if it doesn't, as far as the code shows.</summary>
@@ -68,6 +62,10 @@ internal sealed class LoopOrder
     {
         switch (operation)
         {
+            case IAssignmentOperation numbered
+                when MentionsOwn(numbered.Target) && _running.AreIn(numbered.Value, alsoIndexed: IsOwnMember(numbered.Target)):
+                _reason = $"'{numbered.Target.Syntax}' gets a value that depends on the position of the element";
+                break;
             case ICompoundAssignmentOperation compound when !IsOwn(compound.Target):
                 _accumulates = true;
                 if (!Commutative.Is(compound))
@@ -79,16 +77,10 @@ internal sealed class LoopOrder
             case ISimpleAssignmentOperation assignment when !IsOwn(assignment.Target):
                 Assign(assignment);
                 break;
-            case IAssignmentOperation { Target: IMemberReferenceOperation } numbered
-                when numbered.Value.DescendantsAndSelf().Any(IsCounted):
-                _reason = $"'{numbered.Target.Syntax}' gets a value that depends on the position of the element";
-                break;
-            case IVariableDeclaratorOperation { Initializer: { } share } variable
-                when share.Descendants().Any(part => IsVariable(part) && IsCounted(part)):
+            case IVariableDeclaratorOperation { Initializer: { } share } variable when _running.AreIn(share):
                 _reason = $"'{variable.Symbol.Name}' gets a value that depends on the position of the element";
                 break;
-            case IConditionalOperation { Syntax: IfStatementSyntax } choice
-                when choice.Condition.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)) && Chooses(choice):
+            case IConditionalOperation { Syntax: IfStatementSyntax } choice when _running.AreIn(choice.Condition) && Chooses(choice):
                 _reason = $"'{choice.Condition.Syntax}' depends on the position of the element";
                 break;
             case IInvocationOperation call:
@@ -117,40 +109,20 @@ internal sealed class LoopOrder
         }
     }
 
-    /// <summary>Whether the loop changes a value from element to element, as it does with a counter or a running total.</summary>
-    private bool IsCounted(IOperation value) => value switch
-    {
-        IIncrementOrDecrementOperation increment => !IsOwn(increment.Target),
-        ILocalReferenceOperation or IParameterReferenceOperation or IFieldReferenceOperation or IPropertyReferenceOperation =>
-            !IsOwn(value) && _counted.Contains(SymbolOf(value)!),
-        _ => false,
-    };
-
     /// <summary>Whether a branch does something with the element, or skips it.</summary>
     private bool Chooses(IConditionalOperation choice) => choice.ChildOperations.Skip(1).Any(branch => MentionsOwn(branch)
         || branch.DescendantsAndSelf().Any(static step => step is IBranchOperation { BranchKind: BranchKind.Continue }));
 
-    /// <summary>Whether a reference means the same place for every element, unlike an indexer or a member of what it returns.</summary>
-    private static bool IsVariable(IOperation reference) =>
-        reference is ILocalReferenceOperation or IParameterReferenceOperation
-            or IMemberReferenceOperation { Instance: IInstanceReferenceOperation };
-
-    private static ISymbol? SymbolOf(IOperation? reference) => Body.Unwrap(reference) switch
-    {
-        ILocalReferenceOperation local => local.Local,
-        IParameterReferenceOperation given => given.Parameter,
-        IMemberReferenceOperation member => member.Member,
-        _ => null,
-    };
+    private bool IsOwnMember(IOperation target) => target is IMemberReferenceOperation && IsOwn(target);
 
     private void Assign(ISimpleAssignmentOperation assignment)
     {
         IOperation value = Body.Unwrap(assignment.Value)!;
         bool keyed = assignment.Target is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
             && UnorderedSources.IsKeyed(indexer.Instance?.Type);
-        if (keyed && value.DescendantsAndSelf().Any(part => IsVariable(part) && IsCounted(part)))
+        if (keyed && _running.AreIn(value))
             _reason = $"'{assignment.Target.Syntax}' gets a value that depends on the position of the element";
-        else if (keyed || Commutative.IsExtremum(assignment) || Commutative.IsWrittenOut(assignment))
+        else if (keyed || Commutative.IsExtremum(assignment, _running) || Commutative.IsWrittenOut(assignment))
             _accumulates = true;
         else if (assignment.Target is IPropertyReferenceOperation { Instance.Type.Name: "OrderedDictionary" } ordered
             && !Mentions(value, ordered))
@@ -208,11 +180,17 @@ internal sealed class LoopOrder
 
     private bool IsNew(ILocalSymbol local) => Body.Unwrap(_body.ValueOf(local)) is IObjectCreationOperation;
 
-    /// <summary>Whether the loop compares the Key, Id or Name of its elements with a value, so that at most one fits.</summary>
-    private bool IsSearchByKey(ILoopOperation loop) => loop.Body.Descendants().Any(test =>
-        test is IBinaryOperation { OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals }
-            or IInvocationOperation { TargetMethod.Name: "Equals" }
-        && test.Descendants().Any(key => UnorderedEnumeration.IsUniqueProperty(key) && IsOwn(key)));
+    /// <summary>Whether the loop takes only the element with a certain key, or skips all others.</summary>
+    private bool IsSearchByKey(ILoopOperation loop) => loop.Body.DescendantsAndSelf().OfType<IConditionalOperation>().Any(choice =>
+    {
+        bool skips = choice.WhenTrue.DescendantsAndSelf().Any(static step => step is IBranchOperation { BranchKind: BranchKind.Continue });
+        BinaryOperatorKind wanted = skips ? BinaryOperatorKind.NotEquals : BinaryOperatorKind.Equals;
+        return choice.Condition.DescendantsAndSelf().Any(test =>
+            ((test as IBinaryOperation)?.OperatorKind == wanted || test is IInvocationOperation { TargetMethod.Name: "Equals" })
+            && test.ChildOperations.Select(static side => (side as IArgumentOperation)?.Value ?? side).Any(IsKeyOfElement));
+    });
+
+    private bool IsKeyOfElement(IOperation value) => IsOwn(value) && !MayRepeat(value);
 
     /// <summary>Whether the element is added to a list that a variable of the loop has looked up, as in grouping.</summary>
     private bool AddsToLookedUp(IInvocationOperation call) =>

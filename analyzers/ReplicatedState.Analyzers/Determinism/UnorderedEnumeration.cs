@@ -216,8 +216,19 @@ internal static class UnorderedEnumeration
     {
         IAnonymousFunctionOperation? lambda = FunctionOf(sort.Arguments.FirstOrDefault(static given => given.Parameter?.Ordinal == 1));
         IOperation? key = Body.Unwrap((lambda?.Body.Operations.FirstOrDefault() as IReturnOperation)?.ReturnedValue);
+        bool takesOne = sort.TargetMethod.Name is "MinBy" or "MaxBy";
         return (key is ITupleOperation tuple ? tuple.Elements.Select(Body.Unwrap) : [key])
-            .Any(static part => part is IParameterReferenceOperation || IsUniqueProperty(part));
+            .Any(part => IsElement(part) || (IsUniqueProperty(part) && (!takesOne || IsElement(HolderOf(part)))));
+
+        bool IsElement(IOperation? value) => value is IParameterReferenceOperation given
+            && SymbolEqualityComparer.Default.Equals(given.Parameter.ContainingSymbol, lambda!.Symbol);
+
+        // The id of something that the element refers to may repeat.
+        static IOperation? HolderOf(IOperation? member) => (member as IMemberReferenceOperation)?.Instance switch
+        {
+            IPropertyReferenceOperation { Property.Name: "Value" } pair => pair.Instance,
+            var holder => holder,
+        };
     }
 
     public static void Report(SyntaxNode place, string why, BodyFacts facts) =>

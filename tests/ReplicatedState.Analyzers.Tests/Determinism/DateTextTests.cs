@@ -29,6 +29,12 @@ public sealed class DateTextTests
     public Task A_conversion_that_is_the_same_on_every_host_is_not_reported(string value) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Machine(value));
 
+    [Fact]
+    public Task A_variable_that_a_call_may_replace_is_not_taken_for_UTC() => Diagnosis.FindsAsync(
+        new DeterminismAnalyzer(),
+        "RSM1012",
+        Machine("DateTime.TryParseExact(text, \"s\", InvariantCulture, 0, out today); _ = ⟦new DateTimeOffset(today)⟧"));
+
     private static string Machine(string value) => $$"""
         using System.Globalization;
         using static System.Globalization.CultureInfo;
