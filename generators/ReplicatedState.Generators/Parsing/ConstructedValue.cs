@@ -33,7 +33,7 @@ internal static class ConstructedValue
             || (arguments.Length == 0 && parameter is { HasExplicitDefaultValue: true, ExplicitDefaultValue: not (null or 0 or false) });
     }
 
-    private static bool IsNull(ExpressionSyntax value) =>
+    public static bool IsNull(ExpressionSyntax value) =>
         value.Kind() is SyntaxKind.DefaultLiteralExpression or SyntaxKind.NullLiteralExpression;
 
     private static bool IsZero(ExpressionSyntax value) =>

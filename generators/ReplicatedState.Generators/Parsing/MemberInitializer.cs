@@ -32,13 +32,15 @@ internal static class MemberInitializer
     /// </summary>
     public static bool IsFollowedByCode(IMethodSymbol constructor) => Bodies(constructor).Any();
 
-    /// <summary>Whether the body of a constructor sets a member.</summary>
-    public static bool IsSetByCode(ISymbol member, IMethodSymbol constructor) =>
-        Bodies(constructor).SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>()).Any(assignment =>
-            (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
+    /// <summary>The values that the body of a constructor assigns to a member. Those in an initializer concern another object.</summary>
+    public static IEnumerable<ExpressionSyntax> AssignedByCode(ISymbol member, IMethodSymbol constructor) => Bodies(constructor)
+        .SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+        .Where(assignment => assignment.Parent is not InitializerExpressionSyntax
+            && (assignment.Left is MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax or BaseExpressionSyntax } access
                 ? access.Name
                 : assignment.Left) is IdentifierNameSyntax name
-            && name.Identifier.ValueText == member.Name);
+            && name.Identifier.ValueText == member.Name)
+        .Select(static assignment => assignment.Right);
 
     /// <summary>A constructor and those of the base classes, if they have code.</summary>
     public static IEnumerable<ConstructorDeclarationSyntax> Bodies(IMethodSymbol constructor)

@@ -45,13 +45,13 @@ internal static class MemberParser
         bool isConstructed = parameter is null && initializer is null && IsOptional(slot)
             && ConstructedValue.IsSet(slot, constructor, out text);
         bool isSetFromArguments = role == MemberRole.Assignment && !constructor.Parameters.IsEmpty
-            && MemberInitializer.IsSetByCode(slot, constructor);
+            && MemberInitializer.AssignedByCode(slot, constructor).Any(value => initializer is not null || !ConstructedValue.IsNull(value));
         return new MemberModel(
             slot.Name, use, type.ToDeclaredName(), role.Value, parameter?.Ordinal ?? -1, defaultValue, IsRequired: isRequired)
         {
             HasInitializer = initializer is not null
                 || isSetFromArguments
-                || (isFollowedByCode && (use.IsNullable || MemberInitializer.IsSetByCode(slot, constructor))),
+                || (isFollowedByCode && (use.IsNullable || MemberInitializer.AssignedByCode(slot, constructor).Any())),
             NullForgiving = parameter is { Type: { IsReferenceType: true, NullableAnnotation: NullableAnnotation.NotAnnotated } }
                 && type.NullableAnnotation == NullableAnnotation.Annotated
                 ? "!"
