@@ -161,7 +161,7 @@ internal sealed class DirectoryEncryption(
 
     private IEnumerable<string> FilesIn(string folder) => _disk.ListFiles(folder).Select(name => Path.Combine(folder, name));
 
-    private static bool IsComplete(string path) => Path.GetExtension(path) == SnapshotStore.SnapshotSuffix;
+    private static bool IsComplete(string path) => Path.GetExtension(path) is SnapshotStore.SnapshotSuffix or SnapshotStore.AsideSuffix;
 
     private long SizeOf(string path)
     {

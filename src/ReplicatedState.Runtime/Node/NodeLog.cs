@@ -91,7 +91,7 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(90, LogLevel.Warning,
         "The log of group {Group} ends at entry {LastIndex}, before one of its snapshots. That is harmless after a crash. If the log is an "
-        + "older copy, stop the node and put the right one back. The snapshot stays as {Path} until the next one is written")]
+        + "older copy, stop the node and put the right one back. The snapshot stays as {Path} until another is due or offered")]
     public partial void SnapshotSetAside(GroupId group, ulong lastIndex, string path);
 
     [LoggerMessage(59, LogLevel.Error, "A callback of the application threw")]

@@ -114,6 +114,23 @@ public sealed class StorageTypeTests : IDisposable
     }
 
     [Fact]
+    public async Task The_first_start_with_encryption_keeps_a_snapshot_beyond_the_log()
+    {
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.Stock.PutAsync(7);
+        await node.StopAsync();
+        string snapshot = Path.Combine(Directory.CreateDirectory(Path.Combine(node.Data, "snap", "1")).FullName, "9-9999.snap");
+        await File.WriteAllTextAsync(snapshot, "of the right log");
+        (node.Keys["security.enable_encryption"], node.Keys["security.encryption_key"]) = ("true", new string('1', 64));
+
+        await node.StartAsync();
+
+        Assert.DoesNotContain("right log", await File.ReadAllTextAsync($"{snapshot}.aside"), StringComparison.Ordinal);
+        Assert.Contains(node.Log.Messages, line => line.Contains(snapshot, StringComparison.Ordinal) && line.Contains("older copy"));
+    }
+
+    [Fact]
     public void Postgres_without_its_package_says_what_to_add() => Assert.Contains(
         "AddPostgresLogStore()", Assert.Throws<InvalidConfigurationException>(() => Open("postgres")).Message, StringComparison.Ordinal);
 

@@ -14,8 +14,8 @@ public sealed class SnapshotStore(IDisk disk, string directory)
 {
     internal const string UnfinishedSuffix = ".new";
     internal const string SnapshotSuffix = ".snap";
+    internal const string AsideSuffix = ".aside";
     private const string PartSuffix = ".part";
-    private const string AsideSuffix = ".aside";
 
     /// <summary>Begins a snapshot of this node's own state.</summary>
     public SnapshotWriter Create(SnapshotHeader header)
@@ -193,7 +193,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// <see cref="RemoveUnfinished"/>, but a snapshot beyond the log's end is only set aside. Either a crash interrupted its installation,
     /// or the log is an older copy. If the right log comes back, so does its snapshot.
     /// </summary>
-    /// <returns>The paths of the files that this call has set aside.</returns>
+    /// <returns>The paths of the files that are set aside.</returns>
     internal IReadOnlyList<string> FitToLog(GroupId group, StoredGroup log)
     {
         string known = PathOf(group, log.Snapshot.Position);
@@ -208,7 +208,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         if (comesBack || beyond.Length > 0)
             disk.SyncDirectory(DirectoryOf(group));
         RemoveUnfinished(group, log.Snapshot.Position);
-        return [.. beyond.Select(static path => path + AsideSuffix)];
+        return [.. Files(group, AsideSuffix).Select(static file => file.Path)];
     }
 
     private bool FitsLog(GroupId group, LogPosition known) => known.Index == 0 || disk.FileExists(PathOf(group, known));
