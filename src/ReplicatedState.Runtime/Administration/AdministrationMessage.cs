@@ -1,3 +1,5 @@
+using System.Globalization;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Runtime.Wire;
 
@@ -13,6 +15,7 @@ internal sealed record AdministrationMessage(ulong Id, bool IsRepeated, Administ
 {
     private const byte RequestKind = 1;
     private const byte AnswerKind = 2;
+    private const string IdPrefix = "id:";
     private const int TimeoutMsMax = 24 * 60 * 60 * 1000; // the receiver closes the stream for a longer one
 
     public static AdministrationMessage Request(ulong id, bool isRepeated, AdministrationOrder order) => new(id, isRepeated, order, null);
@@ -29,8 +32,9 @@ internal sealed record AdministrationMessage(ulong Id, bool IsRepeated, Administ
         {
             writer.Bool(IsRepeated);
             writer.Byte((byte)order.Action);
-            // An addition concerns all groups, so its address has this place. Releases that know no address ignore it.
-            writer.Text(order.Address ?? order.Group ?? "");
+            // A change of members concerns all groups, so the member's address or id has this place. Earlier releases ignore them.
+            string? id = order.MemberId.IsNone ? null : IdPrefix + order.MemberId.Value.ToString(CultureInfo.InvariantCulture);
+            writer.Text(id ?? order.Address ?? order.Group ?? "");
             writer.Text(order.Member ?? "");
             writer.Bool(order.AsLearner);
             writer.Bool(order.Force);
@@ -72,7 +76,7 @@ internal sealed record AdministrationMessage(ulong Id, bool IsRepeated, Administ
         string? place = text.Length == 0 ? null : text;
         bool isAddress = action == (byte)AdministrationAction.AddMember && text.Contains(':', StringComparison.Ordinal);
         string member = reader.Text("A member's name");
-        return new AdministrationOrder((AdministrationAction)action)
+        var order = new AdministrationOrder((AdministrationAction)action)
         {
             Group = isAddress ? null : place,
             Address = isAddress ? place : null,
@@ -82,6 +86,11 @@ internal sealed record AdministrationMessage(ulong Id, bool IsRepeated, Administ
             Version = reader.Count(int.MaxValue, "A machine version"),
             TimeoutMs = reader.Count(TimeoutMsMax, "A timeout"),
         };
+        return order.IsForOneId
+            && text.StartsWith(IdPrefix, StringComparison.Ordinal)
+            && ulong.TryParse(text.AsSpan(IdPrefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out ulong id)
+                ? order with { Group = null, MemberId = new RaftId(id) }
+                : order;
     }
 
     private static AdministrationOutcome ReadOutcome(ref WireReader reader)

@@ -1,3 +1,5 @@
+using ReplicatedState.Consensus;
+
 namespace ReplicatedState.Runtime.Administration;
 
 /// <summary>An operator's request.</summary>
@@ -33,4 +35,10 @@ public sealed record AdministrationOrder(AdministrationAction Action)
 
     /// <summary>TakeSnapshot: the lowest index that the snapshot may have. This order is never sent to another node.</summary>
     internal ulong IndexMin { get; init; }
+
+    /// <summary>RemoveMember, PromoteMember: the id that had the name when the order arrived; none if that isn't known.</summary>
+    internal RaftId MemberId { get; init; }
+
+    /// <summary>Whether the order means the member that has the name when it arrives, and no later one.</summary>
+    internal bool IsForOneId => Action is AdministrationAction.RemoveMember or AdministrationAction.PromoteMember;
 }

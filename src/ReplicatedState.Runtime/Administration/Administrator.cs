@@ -174,6 +174,9 @@ internal sealed class Administrator(
     {
         if (nowMs >= open.DeadlineMs)
             return Expired(open);
+        // An order may wait for long on a node that is cut off, while its member leaves and a new node gets the name.
+        if (open.Order is { IsForOneId: true, MemberId.IsNone: true, Member: { } name } && view.State.MemberNamed(name) is { } meant)
+            open.Order = open.Order with { MemberId = meant.Id };
         string? group = open.Order.Action is AdministrationAction.TransferLeadership or AdministrationAction.TakeSnapshot
             or AdministrationAction.CompareStates
             ? open.Order.Group

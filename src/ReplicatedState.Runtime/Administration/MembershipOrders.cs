@@ -34,6 +34,8 @@ internal sealed class MembershipOrders(
         open.IsProposed &= open.CheckedAt == cluster.MembershipIndex && open.Term == system.Status.Term;
         string name = open.Order.Member ?? "";
         Member? member = cluster.MemberNamed(name);
+        if (member is not null && !open.Order.MemberId.IsNone && member.Id != open.Order.MemberId)
+            return OfNamesake(open, cluster, name);
         try
         {
             return open.Order.Action switch
@@ -271,6 +273,14 @@ internal sealed class MembershipOrders(
             ? $"The node called '{name}' was heard of, but isn't connected: start it, or see its log."
             : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
                 + "and to name members of this cluster as its peers. If it does, its log says why it can't connect.");
+
+    private static AdministrationOutcome OfNamesake(OpenOrder open, SystemState cluster, string name)
+    {
+        string fact = $"The name '{name}' has passed to a new node since this request was made.";
+        return open is { IsBegun: true, Order.Action: AdministrationAction.RemoveMember }
+            ? AdministrationOutcome.Done($"{fact} That one stays.", cluster.MembershipIndex)
+            : AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, $"{fact} Ask again if that one is meant.");
+    }
 
     private static AdministrationOutcome Unknown(string name) =>
         AdministrationOutcome.Refuse(AdministrationRefusal.UnknownMember, $"The cluster has no member '{name}'.");

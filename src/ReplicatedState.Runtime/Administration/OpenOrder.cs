@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// <summary>An operator's request that has not been answered, and its progress on this node.</summary>
 internal sealed class OpenOrder(AdministrationOrder order, long deadlineMs, Action<AdministrationOutcome> answer)
 {
-    public AdministrationOrder Order { get; } = order;
+    public AdministrationOrder Order { get; set; } = order;
 
     /// <summary>When the caller stops waiting, by the node's monotonic clock.</summary>
     public long DeadlineMs { get; } = deadlineMs;

@@ -47,6 +47,16 @@ public sealed class AdministrationMessageTests
                 new AdministrationOrder(AdministrationAction.AddMember) { Member = "n4", Address = "10.0.0.4:7000", Group = "x" })));
     }
 
+    [Fact]
+    public void The_id_of_a_member_travels_where_older_releases_ignore_it()
+    {
+        var order = new AdministrationOrder(AdministrationAction.RemoveMember) { Member = "n4" };
+        AdministrationMessage removal = AdministrationMessage.Request(1, false, order with { MemberId = new Consensus.RaftId(77) });
+
+        Assert.Equal(removal, Read(Write(removal)));
+        Assert.Equal(Write(AdministrationMessage.Request(1, false, order with { Group = "id:77" })), Write(removal));
+    }
+
     [Theory]
     [InlineData("10.0.0.4:7000", "10.0.0.4:7000", true)]
     [InlineData("10.0.0.4:7000", "10.0.0.4:7001", false)]

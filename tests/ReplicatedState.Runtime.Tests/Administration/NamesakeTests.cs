@@ -31,6 +31,28 @@ public sealed class NamesakeTests
         }
     }
 
+    [Fact]
+    public void A_removal_that_waits_on_a_cut_off_node_spares_the_next_member_of_that_name()
+    {
+        TestCluster cluster = TestCluster.Formed(5);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName))];
+        (TestNode cutOff, TestNode member, TestNode asked) = (followers[0], followers[1], followers[2]);
+        cluster.Network.Isolate(cutOff.Address, cluster.Nodes.Select(static other => other.Address));
+        cluster.RunFor(5_000);
+        TestNode.Order waiting = cutOff.Administer(AdministrationAction.RemoveMember, member.Name, timeoutMs: 120_000);
+        MembershipSteps.Done(cluster, asked.Administer(AdministrationAction.RemoveMember, member.Name));
+        member.Kill();
+        member.Wipe();
+        member.Start();
+        MembershipSteps.Done(cluster, asked.Administer(AdministrationAction.AddMember, member.Name));
+
+        cluster.Network.Heal();
+        cluster.RunUntil(() => waiting.Outcome is not null);
+
+        Assert.Contains("has passed to a new node", waiting.Outcome!.Message, StringComparison.Ordinal);
+        Assert.Equal(5, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
+    }
+
     /// <summary>An empty node can't tell which of the two is the member. The seeds give both orders of their ids.</summary>
     [Theory]
     [InlineData(1)]
