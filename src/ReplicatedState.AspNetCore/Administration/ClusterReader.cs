@@ -64,7 +64,7 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <summary>Who leads a group, from a status that may be older than the node's.</summary>
     public static LeadershipInfo LeadershipOf(NodeStatus status, GroupStatus? group)
     {
-        string? http = status.Members.FirstOrDefault(member => member.Name == group?.LeaderName)?.HttpAddress;
+        string? http = status.Members.FirstOrDefault(member => member.Id == group?.Leader)?.HttpAddress;
         return new LeadershipInfo
         {
             Group = group?.Name,

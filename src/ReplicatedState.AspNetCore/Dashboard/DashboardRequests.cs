@@ -24,7 +24,6 @@ internal sealed class DashboardRequests(
     ServerSentEvents streams,
     IHostApplicationLifetime lifetime)
 {
-    private const int EventsShown = 30;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     public async Task StreamAsync(HttpContext context)
@@ -41,14 +40,6 @@ internal sealed class DashboardRequests(
             // The node has failed, or the group was retired. The page learns which when it connects again.
             context.Abort();
         }
-    }
-
-    /// <summary>Only the newest snapshot is listed: under load, snapshots would hide all other events.</summary>
-    private EventReport[] EventsOf(string group)
-    {
-        ConsensusEvent[] kept = [.. history.After(0).Events.Where(seen => (seen.Group ?? group) == group)];
-        IEnumerable<ConsensusEvent> older = kept.Where(static seen => seen.Kind == ConsensusEventKind.SnapshotCreated).SkipLast(1);
-        return [.. kept.Except(older).TakeLast(EventsShown).Select(EventReport.Of)];
     }
 
     private async IAsyncEnumerable<string> FramesAsync(HttpContext context, string group, [EnumeratorCancellation] CancellationToken end)
@@ -83,7 +74,7 @@ internal sealed class DashboardRequests(
                     : null,
                 node.RunningParts.Data.CountCommands(group),
                 lines,
-                EventsOf(group));
+                [.. history.LatestOf(group).Select(EventReport.Of)]);
             yield return $"data: {JsonSerializer.Serialize(frame, DashboardJson.Default.DashboardFrame)}";
             await pause.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }

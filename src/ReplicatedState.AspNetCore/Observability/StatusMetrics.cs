@@ -142,9 +142,9 @@ internal sealed class StatusMetrics(
         Gauge("peer.connected", null, "1 if this node has a stream to the peer", PerMember(m => Flag(m.IsConnected)));
         Counter("transport.reconnects", "{connection}", "Times that the stream to the peer was opened again", PerMember(m => m.Reconnects));
         Gauge("replication.lag.entries", "{entry}", "On the leader: entries that a follower hasn't acknowledged",
-            PerPeer(g => g.Peers.Select(p => (p.Name, (double?)g.LastIndex - p.Match))));
+            PerPeer(g => g.Peers.Select(p => (p.Id, (double?)g.LastIndex - p.Match))));
         Gauge("clock.skew", "s", "On the leader: how far a voter's wall clock is ahead of the voters' median",
-            PerPeer(g => g.Peers.Select(p => (p.Name, p.ClockSkewMs / 1000.0)).Append((g.LeaderName, g.ClockSkewMs / 1000.0))));
+            PerPeer(g => g.Peers.Select(p => (p.Id, p.ClockSkewMs / 1000.0)).Append((g.Leader, g.ClockSkewMs / 1000.0))));
     }
 
     private IEnumerable<Reading> Expiries() => security.Expiries().GroupBy(static expiry => expiry.Key).Select(static file => new Reading(
@@ -160,13 +160,17 @@ internal sealed class StatusMetrics(
     private static Source WhileActive(Func<GroupStatus, bool> holds) =>
         status => PerGroup(group => Flag(GroupSelection.IsActive(status, group) && holds(group)))(status);
 
-    private Source PerMember(Func<MemberStatus, double> value) => Detailed(status =>
-        status.Members.Where(static member => !member.IsSelf).Select(member => new Reading(value(member), ("peer", member.Name))));
+    private Source PerMember(Func<MemberStatus, double> value) => Detailed(status => MemberSelection.OneForEachName(status)
+        .Where(static member => !member.IsSelf)
+        .Select(member => new Reading(value(member), ("peer", member.Name))));
 
-    private Source PerPeer(Func<GroupStatus, IEnumerable<(string? Name, double? Value)>> values) => Detailed(status =>
-        status.Groups.SelectMany(group => values(group)
-            .Where(static peer => peer.Name is not null)
-            .Select(peer => new Reading(peer.Value, ("group", group.Name), ("peer", peer.Name)))));
+    private Source PerPeer(Func<GroupStatus, IEnumerable<(RaftId Id, double? Value)>> values) => Detailed(status =>
+    {
+        var names = MemberSelection.OneForEachName(status).ToDictionary(static member => member.Id, static member => member.Name);
+        return status.Groups.SelectMany(group => values(group)
+            .Where(peer => names.ContainsKey(peer.Id))
+            .Select(peer => new Reading(peer.Value, ("group", group.Name), ("peer", names[peer.Id]))));
+    });
 
     private Source Detailed(Source source) => status => live.Current.Observability.Metrics.EnableDetailedMetrics ? source(status) : [];
 

@@ -1,4 +1,5 @@
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.SystemGroup;
@@ -11,6 +12,7 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (string? Name, ulong Term)> _leaders = [];
     private Dictionary<RaftId, MemberStatus> _members = [];
+    private bool _hasCaughtUp;
 
     /// <summary>Connections have a lock of their own, so that no shard waits for a check.</summary>
     private readonly Lock _connectionsGate = new();
@@ -22,9 +24,19 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
         lock (_gate)
         {
             NodeStatus status = read();
-            CompareMembers(status.Members);
+            CompareMembers(status);
             foreach (GroupStatus group in status.Groups)
                 CompareLeader(group, status.Members.FirstOrDefault(member => member.Id == group.Leader)?.Name);
+        }
+    }
+
+    /// <summary>Reports the members of a node that has caught up without a further change.</summary>
+    public void CheckMembers(Func<NodeStatus> read)
+    {
+        lock (_gate)
+        {
+            if (!_hasCaughtUp)
+                CompareMembers(read());
         }
     }
 
@@ -33,13 +45,13 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
     {
         lock (_connectionsGate)
         {
-            IReadOnlyList<MemberStatus> members = read().Members;
+            IReadOnlyList<MemberStatus> members = MemberSelection.OneForEachName(read());
             _unreachable.IntersectWith(members.Select(static member => member.Name));
             foreach (MemberStatus member in members)
             {
                 if (member.IsConnected && _unreachable.Remove(member.Name))
                     Emit(ConsensusEventKind.MemberReachable, member.Name);
-                else if (!member.IsConnected && _unreachable.Add(member.Name))
+                else if (member is { IsUnreachable: true } or { IsConnected: false, Trouble: not null } && _unreachable.Add(member.Name))
                     Emit(ConsensusEventKind.MemberUnreachable, member.Name, member.Trouble ?? "it doesn't answer");
             }
         }
@@ -74,9 +86,15 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
     public void Emit(ConsensusEventKind kind, string node, string? reason = null) =>
         Emit(new ConsensusEvent { Kind = kind, NodeId = node, Reason = reason });
 
-    private void CompareMembers(IReadOnlyList<MemberStatus> members)
+    private void CompareMembers(NodeStatus status)
     {
+        // A starting node replays past changes, which are no news.
+        _hasCaughtUp = _hasCaughtUp || status.Groups.Any(static group => group.Group == GroupId.System && group.HasCaughtUp);
+        if (!_hasCaughtUp)
+            return;
+
         // Members are compared by id, so that a replacement under the same name is a removal and an addition.
+        IReadOnlyList<MemberStatus> members = MemberSelection.OneForEachName(status);
         var present = members.ToDictionary(static member => member.Id);
         foreach (RaftId removed in _members.Keys.Except(present.Keys))
             Emit(ConsensusEventKind.MemberRemoved, _members[removed].Name);

@@ -8,6 +8,7 @@ internal sealed class EventHistory
     private const int KeptMax = 256;
     private readonly Lock _gate = new();
     private readonly Queue<ConsensusEvent> _kept = [];
+    private readonly LatestEvents _latest = new();
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _last;
     private bool _hasEnded;
@@ -26,6 +27,7 @@ internal sealed class EventHistory
             if (_kept.Count == KeptMax)
                 _kept.Dequeue();
             _kept.Enqueue(change);
+            _latest.Add(change);
             _changed.SetResult();
             _changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
@@ -46,6 +48,13 @@ internal sealed class EventHistory
     {
         lock (_gate)
             return ([.. _kept.Where(change => change.Sequence > sequence)], _hasEnded ? null : _changed.Task);
+    }
+
+    /// <inheritdoc cref="LatestEvents.Of"/>
+    public ConsensusEvent[] LatestOf(string group)
+    {
+        lock (_gate)
+            return _latest.Of(group);
     }
 
     /// <summary>The events from the start of the enumeration on.</summary>

@@ -25,7 +25,7 @@ internal sealed class ClientAddresses(Handshake handshake, ClusterView view)
         var byName = new Dictionary<string, string>();
         foreach (Greeting greeting in handshake.Heard.Latest.Append(handshake.Own()))
         {
-            if (greeting.ClientAddress.Length > 0 && cluster.Members.ContainsKey(greeting.Node))
+            if (greeting.ClientAddress.Length > 0 && cluster.MemberNamed(greeting.Name)?.Id == greeting.Node)
                 byName[greeting.Name] = greeting.ClientAddress;
         }
 

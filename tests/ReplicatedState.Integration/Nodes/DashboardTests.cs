@@ -110,6 +110,32 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
         await app.StopAsync();
     }
 
+    [SkippableFact]
+    public async Task An_outcome_outlasts_a_reconnection_and_a_redirect_to_a_login_is_not_taken_for_a_dead_node()
+    {
+        IPage page = await browser.NewPageAsync();
+        await using WebApplication app = await StartProtectedAsync();
+        await page.GotoAsync($"{app.Urls.Single()}/admin/raft/ui");
+        await SignInAsync(page, OperatorKey);
+        await Expect(page.Locator("#members .badge")).ToHaveTextAsync("healthy");
+        await page.ClickAsync("#snapshot");
+        await Expect(page.Locator("#outcome")).ToContainTextAsync("has a snapshot at");
+        await page.RouteAsync(
+            new Regex("/stream"),
+            static route => route.FulfillAsync(new() { Status = 302, Headers = [KeyValuePair.Create("Location", "/admin/raft/ui/")] }));
+
+        await page.SelectOptionAsync("#group", Markup);
+
+        await Expect(page.Locator("#alarm")).ToContainTextAsync("The sign-in has ended");
+        await Expect(page.Locator("#outcome")).ToHaveTextAsync(new Regex("^[a-z-]+: node-1 has a snapshot at"));
+        Assert.Equal("[5,null]", await page.EvaluateAsync<string>("""
+            import('./model.js').then(({ ratesBetween }) => JSON.stringify(['n1', 'n2'].map(leader => ratesBetween(...[1, 2].map(at => ({
+              group: 'g', cluster: { leader }, figures: [{ id: 'n1', uptime_ms: at * 1000, replicas: [{ group: 'g', calls: at * 5 }] }],
+            }))).perSecond)))
+            """));
+        await app.StopAsync();
+    }
+
     public void Dispose() => Directory.Delete(_data, recursive: true);
 
     private static async Task AgreesAsync(IPage page, int connected)

@@ -6,11 +6,11 @@ import { count } from './format.js';
 
 let current = null;
 let isBusy = false;
-let outcomeTerm = null;
+let elected = null;
 
 export function offerActions(frame, members) {
   // An outcome such as "n3 was elected" is out of date in a later term.
-  if (!isBusy && outcomeTerm !== null && frame.cluster.term > outcomeTerm) show('outcome');
+  if (!isBusy && elected?.group === frame.group && frame.cluster.term > elected.term) show('outcome');
   current = frame;
   const successors = members.filter(member => member.isConnected && member.role === 'follower').map(member => member.id);
   showOptions('successor', successors);
@@ -22,7 +22,6 @@ export function offerActions(frame, members) {
 export function withdrawActions() {
   current = null;
   byId('confirmation').close();
-  show('outcome');
   updateButtons();
 }
 
@@ -36,15 +35,17 @@ function updateButtons() {
   byId('snapshot').setAttribute('aria-disabled', !mayAct());
 }
 
+// The outcome stays while the tab is hidden, the node is lost or another group is shown, so it names its group.
 async function act(progress, route, body, describe) {
-  report('', progress, true);
-  outcomeTerm = null;
+  const { group } = current;
+  report('', `${group}: ${progress}`, true);
+  elected = null;
   try {
-    const answer = await post(route, current.group, body);
-    if (route === 'leader/transfer') outcomeTerm = answer.term;
-    report('good', describe(answer));
+    const answer = await post(route, group, body);
+    if (route === 'leader/transfer') elected = { group, term: answer.term };
+    report('good', `${group}: ${describe(answer)}`);
   } catch (error) {
-    report('bad', error instanceof Refusal ? error.message : "The node didn't answer, so the outcome is unknown.");
+    report('bad', `${group}: ${error instanceof Refusal ? error.message : "The node didn't answer, so the outcome is unknown."}`);
   }
 }
 

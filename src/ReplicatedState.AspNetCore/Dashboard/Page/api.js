@@ -56,8 +56,11 @@ export async function* frames(group, signal) {
 
 async function request(path, group, options) {
   const query = group ? `?${new URLSearchParams({ group })}` : '';
-  const response = await fetch(path + query, { ...options, cache: 'no-store', headers: { ...options.headers, ...authorization } });
+  const headers = { ...options.headers, ...authorization };
+  const response = await fetch(path + query, { ...options, cache: 'no-store', redirect: 'manual', headers });
   if (response.ok) return response;
+  // The application's own sign-in answers with its login page.
+  if (response.type === 'opaqueredirect') throw new Refusal(302, 'The sign-in has ended, or lacks the right. Reload this page.');
   const problem = await response.json().catch(() => ({}));
   throw new Refusal(response.status, problem.detail ?? `The answer has the status ${response.status}.`);
 }

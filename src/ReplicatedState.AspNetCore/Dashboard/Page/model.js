@@ -39,14 +39,18 @@ export function membersOf(frame) {
 /** The calls between two frames. A member counts only if both frames have its counters, from one run of its process. */
 export function ratesBetween(before, frame) {
   let perSecond = null, failedPerSecond = 0, calls = 0, durationUs = 0;
+  const counted = new Set();
   for (const { id, uptime_ms } of before ? frame.figures : []) {
     const [then, now] = [replicaOf(before, id), replicaOf(frame, id)];
     const seconds = then && now ? (uptime_ms - figuresOf(before, id).uptime_ms) / 1000 : 0;
     if (seconds <= 0 || now.calls < then.calls) continue;
+    counted.add(id);
     perSecond = (perSecond ?? 0) + (now.calls - then.calls) / seconds;
     failedPerSecond += (now.failed_calls - then.failed_calls) / seconds;
     calls += now.calls - then.calls;
     durationUs += now.calls_duration_us - then.calls_duration_us;
   }
+  // Without the leader's calls, the sum would look like an idle cluster.
+  if (frame.cluster.leader && !counted.has(frame.cluster.leader)) return { perSecond: null, failedPerSecond: 0, latencyMs: null };
   return { perSecond, failedPerSecond, latencyMs: calls > 0 ? durationUs / calls / 1000 : null };
 }
