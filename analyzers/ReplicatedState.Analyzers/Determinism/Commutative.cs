@@ -25,11 +25,19 @@ internal static class Commutative
         IOperation? branch = assignment.Parent?.Parent is IBlockOperation { Operations.Length: 1 } block ? block : assignment.Parent;
         return IsExact(assignment.Target.Type)
             && running.UsesOf(assignment.Target) == 2
-            && branch?.Parent is IConditionalOperation { WhenFalse: null, Condition: IBinaryOperation test }
-            && test.OperatorKind is BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual
-                or BinaryOperatorKind.LessThan or BinaryOperatorKind.LessThanOrEqual
-            && ((AreSame(test.LeftOperand, assignment.Value) && AreSame(test.RightOperand, assignment.Target))
-                || (AreSame(test.LeftOperand, assignment.Target) && AreSame(test.RightOperand, assignment.Value)));
+            && branch?.Parent is IConditionalOperation { WhenFalse: null } choice
+            && Compares(choice.Condition);
+
+        // Further conditions only choose the elements, because they don't read the variable.
+        bool Compares(IOperation condition) => condition is IBinaryOperation test && test.OperatorKind switch
+        {
+            BinaryOperatorKind.ConditionalAnd => Compares(test.LeftOperand) || Compares(test.RightOperand),
+            BinaryOperatorKind.GreaterThan or BinaryOperatorKind.GreaterThanOrEqual
+                or BinaryOperatorKind.LessThan or BinaryOperatorKind.LessThanOrEqual =>
+                (AreSame(test.LeftOperand, assignment.Value) && AreSame(test.RightOperand, assignment.Target))
+                || (AreSame(test.LeftOperand, assignment.Target) && AreSame(test.RightOperand, assignment.Value)),
+            _ => false,
+        };
     }
 
     /// <summary>

@@ -63,7 +63,8 @@ internal sealed class LoopOrder
         switch (operation)
         {
             case IAssignmentOperation numbered
-                when MentionsOwn(numbered.Target) && _running.AreIn(numbered.Value, alsoIndexed: IsOwnMember(numbered.Target)):
+                when (MentionsOwn(numbered.Target) || IsOwnMember(numbered.Target))
+                    && _running.AreIn(numbered.Value, alsoIndexed: IsOwnMember(numbered.Target) && MentionsOwn(numbered.Target)):
                 _reason = $"'{numbered.Target.Syntax}' gets a value that depends on the position of the element";
                 break;
             case ICompoundAssignmentOperation compound when !IsOwn(compound.Target):
@@ -143,7 +144,9 @@ internal sealed class LoopOrder
         IMethodSymbol method = call.TargetMethod;
         if (method.ContainingType?.ToMetadataName() == KnownNames.CommandContext)
         {
-            _reason = $"'{call.Syntax}' returns another value for each element";
+            _reason = method.ReturnsVoid
+                ? $"'{method.Name}' is called in this order"
+                : $"'{call.Syntax}' returns another value for each element";
             return;
         }
 
@@ -231,6 +234,7 @@ internal sealed class LoopOrder
                     operation = element.ArrayReference;
                     break;
                 case IDeclarationExpressionOperation or IDiscardOperation:
+                case IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }: // a new object's initializer
                     return true;
                 case ITupleOperation tuple:
                     return tuple.Elements.All(IsOwn);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -29,6 +30,7 @@ internal static class UtcDates
             && IsUtc(value, body),
         IInvocationOperation { TargetMethod.Name: "ToUniversalTime" } => true,
         IInvocationOperation call => call.Arguments.Any(IsKindOfUtc)
+            || call.Arguments.Any(IsStyleOfUtc)
             || call.TargetMethod.Name.StartsWith("Add", System.StringComparison.Ordinal) && IsUtc(call.Instance, body),
         IObjectCreationOperation creation => creation.Arguments.Any(IsKindOfUtc),
         IPropertyReferenceOperation { Property.Name: "UtcDateTime" } => true,
@@ -36,6 +38,10 @@ internal static class UtcDates
         IFieldReferenceOperation { Field.Name: "UnixEpoch" } => true,
         _ => false,
     };
+
+    private static bool IsStyleOfUtc(IArgumentOperation argument) =>
+        argument is { Parameter.Type.Name: nameof(DateTimeStyles), Value.ConstantValue.Value: int styles }
+        && ((DateTimeStyles)styles).HasFlag(DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal);
 
     private static bool IsKindOfUtc(IArgumentOperation argument) =>
         (argument.Parameter?.Type as INamedTypeSymbol)?.ToMetadataName() == "System.DateTimeKind"

@@ -25,6 +25,8 @@ public sealed class DateTextTests
     [InlineData("day.ToString(\"yyyy-MM-dd\", InvariantCulture)")]
     [InlineData("today.ToString(\"U\", InvariantCulture)")]
     [InlineData("new DateTimeOffset(today)")]
+    [InlineData(
+        "(DateTimeOffset)DateTime.Parse(text, InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal)")]
     [InlineData("day.GetType().Name")]
     public Task A_conversion_that_is_the_same_on_every_host_is_not_reported(string value) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Machine(value));

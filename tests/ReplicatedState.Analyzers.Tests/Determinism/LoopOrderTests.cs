@@ -17,7 +17,9 @@ public sealed class LoopOrderTests
             [State] private readonly OrderedDictionary<int, int> _ordered = [];
             [State] private readonly HashSet<string> _names = [];
             [State] private readonly List<string> _list = [];
+            [State] private readonly Dictionary<string, Hold> _holds = [];
             [State] private int _last;
+            public sealed record Hold(int Days);
             private int Next() => ++_last;
             private int Twice(Job job) => job.Load * 2 + _last;
             private IEnumerable<string> Long => _names.Where(name => name.Length > 3);
@@ -46,6 +48,9 @@ public sealed class LoopOrderTests
     [InlineData("void", "foreach (var job in ⟦_jobs.Values⟧) if (!job.Done && job.Id != n) { job.Done = true; break; }")]
     [InlineData("int", "return ⟦_jobs.Values⟧.OrderBy(job => (job.Load, n)).First().Id;")]
     [InlineData("int", "return ⟦_jobs.Values⟧.MinBy(job => _jobs[job.Load].Id)!.Id;")]
+    [InlineData("void", "foreach (var name in ⟦_names⟧) _holds[name] = _holds[name] with { Days = ++_last };")]
+    [InlineData("void", "foreach (var name in ⟦_names⟧) _jobs.Add(name.Length, new Job { Id = ++_last });")]
+    [InlineData("Job", "Job last = new(); foreach (var job in ⟦_jobs.Values⟧) last = new Job { Id = job.Id }; return last;")]
     [InlineData("void", "var all = _list; foreach (var one in ⟦_names⟧) all.Add(one);")]
     [InlineData("string", "var all = _names.Where(one => one != k); if (n > 0) all = all.Reverse(); return ⟦all⟧.First();")]
     [InlineData("string", "return _groups.GetValueOrDefault(k) is { } group ? ⟦group⟧.First() : k;")]
@@ -84,6 +89,9 @@ public sealed class LoopOrderTests
     [InlineData("int", "return _jobs.Values.MinBy(job => job.Id)!.Load;")]
     [InlineData("int", "return _jobs.Values.OrderBy(job => (job.Load, job.Id)).First().Id;")]
     [InlineData("void", "var all = _names.ToList(); all.ForEach(one => _groups.Remove(one));")]
+    [InlineData("void", "foreach (var name in _names) _holds[name] = _holds[name] with { Days = _holds[name].Days + 1 };")]
+    [InlineData("void", "foreach (var job in _jobs.Values.ToList()) _jobs[job.Id] = new Job { Id = job.Id };")]
+    [InlineData("int", "foreach (var job in _jobs.Values) if (!job.Done && job.Load < n) n = job.Load; return n;")]
     [InlineData("Job", "return _jobs[n];")]
     [InlineData("Team", "return new Team { Members = [k] };")]
     public Task A_command_that_works_in_every_order_is_not_reported(string result, string body) =>
