@@ -12,7 +12,7 @@ public sealed partial class ReplicatedNode
     /// <summary>For the host, like <see cref="OnLeadershipChanged"/>.</summary>
     internal event Action<GroupStatus>? LeadershipChanged;
 
-    /// <summary>For the host, like <see cref="OnRecordsChanged"/>.</summary>
+    /// <summary>For the host, like <see cref="OnRecordsChanged"/>. Also raised when a starting node's are current.</summary>
     internal event Action? RecordsChanged;
 
     /// <summary>
@@ -54,6 +54,11 @@ public sealed partial class ReplicatedNode
             AnnounceLeadership(group);
             if (parts.Node.IsStopped) // another thread has stopped the node during this turn, and may have announced that already
                 AnnounceNoLeader(group);
+        };
+        parts.Node.CaughtUp += group =>
+        {
+            if (group.Group == GroupId.System)
+                RecordsChanged?.Invoke();
         };
         parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
         parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();

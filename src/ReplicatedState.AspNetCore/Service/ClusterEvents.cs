@@ -30,16 +30,6 @@ internal sealed class ClusterEvents(LiveOptions live, Action<ConsensusEvent> emi
         }
     }
 
-    /// <summary>Reports the members of a node that has caught up without a further change.</summary>
-    public void CheckMembers(Func<NodeStatus> read)
-    {
-        lock (_gate)
-        {
-            if (!_hasCaughtUp)
-                CompareMembers(read());
-        }
-    }
-
     /// <summary>Compares the connections to the members with those of the last call.</summary>
     public void CheckConnections(Func<NodeStatus> read)
     {

@@ -39,7 +39,6 @@ internal sealed class ClusterFeed : IHostedService
         node.RecordsChanged += () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
         node.RecordsChanged += () => events.OnChanged(() => node.LastStatus);
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
-        health.Checking += () => events.CheckMembers(() => node.LastStatus);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);
         node.OnSupersededChanged = () => TellOfStalls(node);

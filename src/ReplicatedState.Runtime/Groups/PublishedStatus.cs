@@ -11,6 +11,7 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
     private volatile bool _isWanted;
     private CoreStatus _lastOfCore;
     private long _writtenAtMs;
+    private bool _hadCaughtUp;
 
     /// <summary>The last written status. What follows from role, term, members and indexes is at most a tick old. Any thread.</summary>
     public GroupStatus Last => _last!;
@@ -51,7 +52,9 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
     public void OnTick(long nowMs)
     {
         calls.Read(nowMs); // takes the samples for the rates
-        if (_isWanted || core.Status != _lastOfCore)
+        if (!_hadCaughtUp && (_hadCaughtUp = report.HasCaughtUp))
+            node.OnCaughtUp(Write(stateHash: null));
+        else if (_isWanted || core.Status != _lastOfCore)
             Write(stateHash: null);
         else
             _isOld = true;

@@ -35,6 +35,9 @@ internal sealed class StatusReport(
         "Its disk holds less than it acknowledged: restored from a backup, or synced writes were lost. "
         + $"It takes part in nothing any more. {Advice.ReplaceNode}";
 
+    /// <inheritdoc cref="GroupStatus.HasCaughtUp"/>
+    public bool HasCaughtUp => machine.IsFilled && catchingUp.HasCaughtUp;
+
     /// <summary>The status of this moment.</summary>
     /// <param name="stateHash">The hash of the state, if it was taken.</param>
     public GroupStatus Write(UInt128? stateHash)
@@ -80,7 +83,7 @@ internal sealed class StatusReport(
             LeaderSilenceMs = catchingUp.SilenceMs,
             IsLeaderSilent = catchingUp.SilenceMs > 2L * node.Options.Raft.ElectionTimeoutMaxMs,
             CallMs = apply.CallMs,
-            HasCaughtUp = machine.IsFilled && catchingUp.HasCaughtUp,
+            HasCaughtUp = HasCaughtUp,
             ReadsSnapshotAt = installation.Reading,
             IsQuiescent = quiescence.IsQuiescent,
             LastTerm = status.Last.Term,

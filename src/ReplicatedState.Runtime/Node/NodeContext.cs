@@ -26,6 +26,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Raised on a group's shard when its role, its term or its leader has changed.</summary>
     public event Action<GroupStatus>? LeadershipChanged;
 
+    /// <summary>Raised on a group's shard when it has first caught up.</summary>
+    public event Action<GroupStatus>? CaughtUp;
+
     /// <summary>Raised on a group's shard for its snapshots and quarantines.</summary>
     public event Action<ReplicaChange>? ReplicaChanged;
 
@@ -95,6 +98,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
 
     /// <summary>A group's role, its term or its leader has changed.</summary>
     public void OnLeadershipChanged(GroupStatus group) => LeadershipChanged?.Invoke(group);
+
+    /// <summary>Raises <see cref="CaughtUp"/>.</summary>
+    public void OnCaughtUp(GroupStatus group) => CaughtUp?.Invoke(group);
 
     /// <summary>Raises <see cref="ReplicaChanged"/>.</summary>
     public void OnReplicaChanged(ReplicaChange change) => ReplicaChanged?.Invoke(change);

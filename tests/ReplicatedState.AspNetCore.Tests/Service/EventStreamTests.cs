@@ -67,6 +67,18 @@ public sealed class EventStreamTests
     }
 
     [Fact]
+    public async Task A_restarted_follower_reports_the_members_without_waiting_for_a_health_check()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(static node => node.Keys["health.check_interval"] = "1h");
+        await trio.Nodes[2].StartAsync();
+
+        using EventReader reader = await EventReader.OpenAsync(trio.Nodes[2].HttpAddress, "events", ("Last-Event-ID", "0"));
+
+        Assert.NotNull(await reader.NextAsync("member_added", static seen => (string?)seen["node_id"] == "n3"));
+    }
+
+    [Fact]
     public void An_event_prints_its_fields() => Assert.Equal(
         "LeaderElected n2, group bank, term 3",
         $"{new ConsensusEvent { Kind = ConsensusEventKind.LeaderElected, NodeId = "n2", Group = "bank", Term = 3 }}");

@@ -51,7 +51,7 @@ public sealed class MemberEventTests : IAsyncLifetime
         _events.OnChanged(() => With(hasCaughtUp: false, Former));
         _events.OnChanged(() => With(hasCaughtUp: false, Successor));
         _events.CheckConnections(() => With(hasCaughtUp: false, Successor with { IsConnected = false }));
-        _events.CheckMembers(() => With(hasCaughtUp: true, Successor));
+        _events.OnChanged(() => With(hasCaughtUp: true, Successor));
 
         Assert.Equal([MemberAdded], _seen);
     }
