@@ -274,13 +274,13 @@ internal sealed class MembershipOrders(
             : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
                 + "and to name members of this cluster as its peers. If it does, its log says why it can't connect.");
 
-    private static AdministrationOutcome OfNamesake(OpenOrder open, SystemState cluster, string name)
-    {
-        string fact = $"The name '{name}' has passed to a new node since this request was made.";
-        return open is { IsBegun: true, Order.Action: AdministrationAction.RemoveMember }
-            ? AdministrationOutcome.Done($"{fact} That one stays.", cluster.MembershipIndex)
-            : AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, $"{fact} Ask again if that one is meant.");
-    }
+    /// <summary>Unless this node has seen the order's member, the asked node may have lagged, and the new member may be meant.</summary>
+    private static AdministrationOutcome OfNamesake(OpenOrder open, SystemState cluster, string name) =>
+        open is { IsBegun: true, IsFound: true }
+            ? AdministrationOutcome.Done($"'{name}' has left. A new node has that name, and stays.", cluster.MembershipIndex)
+            : AdministrationOutcome.Refuse(
+                AdministrationRefusal.Rejected,
+                $"The name '{name}' has passed to a new node, which the asked node didn't know yet. Ask again if that one is meant.");
 
     private static AdministrationOutcome Unknown(string name) =>
         AdministrationOutcome.Refuse(AdministrationRefusal.UnknownMember, $"The cluster has no member '{name}'.");

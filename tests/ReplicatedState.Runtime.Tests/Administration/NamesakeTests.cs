@@ -53,6 +53,37 @@ public sealed class NamesakeTests
         Assert.Equal(5, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
     }
 
+    /// <summary>The asked node knows only the former id, and loses its leader at every moment of passing the order on.</summary>
+    [Fact]
+    public void A_removal_asked_on_a_lagging_node_is_done_only_if_the_member_has_left()
+    {
+        for (int ms = 0; ms < 175; ms += 5)
+        {
+            TestCluster cluster = TestCluster.Formed(5);
+            TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName))];
+            (TestNode lagging, TestNode member) = (followers[0], followers[1]);
+            member.Kill();
+            member.Wipe();
+            member.Start();
+            cluster.RunFor(3_000);
+            lagging.Kill();
+            MembershipSteps.Done(cluster, followers[2].Administer(AdministrationAction.ReplaceMember, member.Name));
+            cluster.RunFor(10_000);
+            lagging.Start();
+
+            TestNode.Order order = lagging.Administer(AdministrationAction.RemoveMember, member.Name, timeoutMs: 60_000);
+            cluster.RunUntil(() => lagging.Group(SystemMachine.MachineName) is { Leader.IsNone: false });
+            cluster.RunFor(ms);
+            cluster.Network.Isolate(lagging.Address, cluster.Nodes.Select(static other => other.Address));
+            cluster.RunFor(3_000);
+            cluster.Network.Heal();
+            cluster.RunUntil(() => order.Outcome is not null);
+
+            int expected = order.Outcome!.Status == AdministrationStatus.Done ? 4 : 5;
+            Assert.Equal(expected, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
+        }
+    }
+
     /// <summary>An empty node can't tell which of the two is the member. The seeds give both orders of their ids.</summary>
     [Theory]
     [InlineData(1)]
