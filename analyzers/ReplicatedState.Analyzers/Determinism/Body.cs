@@ -97,6 +97,10 @@ internal sealed class Body
     /// <summary>The value of a variable that is assigned only in its declaration.</summary>
     public IOperation? ValueOf(ILocalSymbol local) => _values.TryGetValue(local, out IOperation? value) ? value : null;
 
+    /// <summary><see cref="ValueOf"/>, if it stands before the use. So a search ends in code that declares a variable by itself.</summary>
+    public IOperation? EarlierValueOf(ILocalReferenceOperation use) =>
+        ValueOf(use.Local) is { } value && value.Syntax.Span.End <= use.Syntax.SpanStart ? value : null;
+
     /// <summary>Whether a variable or parameter gets another value after its first.</summary>
     public bool IsAssigned(ISymbol variable) => _assigned.Contains(variable);
 

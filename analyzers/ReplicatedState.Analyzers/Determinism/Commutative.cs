@@ -18,17 +18,19 @@ internal static class Commutative
         && !binary.RightOperand.DescendantsAndSelf().Any(part => AreSame(part, assignment.Target));
 
     /// <summary><c>most = Math.Max(most, one)</c>, or <c>if (one > most) most = one;</c> if nothing else reads it meanwhile.</summary>
-    public static bool IsExtremum(ISimpleAssignmentOperation assignment, RunningValues running)
+    public static bool IsExtremum(ISimpleAssignmentOperation assignment, ILoopOperation loop)
     {
         if (Body.Unwrap(assignment.Value) is IInvocationOperation { TargetMethod: { Name: "Max" or "Min", ContainingType.Name: "Math" } })
             return true;
         IOperation? branch = assignment.Parent?.Parent is IBlockOperation { Operations.Length: 1 } block ? block : assignment.Parent;
         return IsExact(assignment.Target.Type)
-            && running.UsesOf(assignment.Target) == 2
+            && loop.Body.Descendants().Count(part => part.Kind == assignment.Target.Kind && AreSame(part, assignment.Target)) == 2
             && branch?.Parent is IConditionalOperation { WhenFalse: null } choice
-            && Compares(choice.Condition);
+            && Compares(choice.Condition)
+            && !choice.Condition.Descendants().OfType<IInvocationOperation>().Any(MayUseState);
 
-        // Further conditions only choose the elements, because they don't read the variable.
+        static bool MayUseState(IInvocationOperation call) => call.Instance is IInstanceReferenceOperation || StateWrites.IsMutator(call);
+
         bool Compares(IOperation condition) => condition is IBinaryOperation test && test.OperatorKind switch
         {
             BinaryOperatorKind.ConditionalAnd => Compares(test.LeftOperand) || Compares(test.RightOperand),

@@ -36,11 +36,11 @@ internal sealed class LoopOrder
 
         foreach (ILocalSymbol local in loop.Locals)
             _own.Add(local);
-        _running = new RunningValues(loop, IsOwn);
+        _running = new RunningValues(loop, body, IsOwn);
         foreach (IOperation operation in loop.Body.DescendantsAndSelf())
         {
             Visit(operation, loop);
-            _accumulates |= ChangesElement(operation) && !IsSearchByKey(loop);
+            _accumulates |= ChangesElement(operation) && !new KeySearch(loop, body, IsKeyOfElement).Guards(operation);
             if (_reason is not null)
                 return;
         }
@@ -72,11 +72,14 @@ internal sealed class LoopOrder
                 if (!Commutative.Is(compound))
                     _reason = $"'{compound.Syntax}' depends on the order";
                 break;
+            case ICoalesceAssignmentOperation first when !MentionsOwn(first.Target) && MentionsOwn(first.Value):
+                _reason = $"'{first.Target.Syntax}' keeps the value of the first element";
+                break;
             case IIncrementOrDecrementOperation increment when !IsOwn(increment.Target):
                 _accumulates = true;
                 break;
             case ISimpleAssignmentOperation assignment when !IsOwn(assignment.Target):
-                Assign(assignment);
+                Assign(assignment, loop);
                 break;
             case IVariableDeclaratorOperation { Initializer: { } share } variable when _running.AreIn(share):
                 _reason = $"'{variable.Symbol.Name}' gets a value that depends on the position of the element";
@@ -116,14 +119,16 @@ internal sealed class LoopOrder
 
     private bool IsOwnMember(IOperation target) => target is IMemberReferenceOperation && IsOwn(target);
 
-    private void Assign(ISimpleAssignmentOperation assignment)
+    private void Assign(ISimpleAssignmentOperation assignment, ILoopOperation loop)
     {
         IOperation value = Body.Unwrap(assignment.Value)!;
         bool keyed = assignment.Target is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
             && UnorderedSources.IsKeyed(indexer.Instance?.Type);
         if (keyed && _running.AreIn(value))
             _reason = $"'{assignment.Target.Syntax}' gets a value that depends on the position of the element";
-        else if (keyed || Commutative.IsExtremum(assignment, _running) || Commutative.IsWrittenOut(assignment))
+        else if (keyed && value is IWithOperation or IObjectCreationOperation && MentionsOwn(value) && !MentionsOwn(assignment.Target))
+            _reason = $"'{assignment.Target.Syntax}' keeps the value of the last element";
+        else if (keyed || Commutative.IsExtremum(assignment, loop) || Commutative.IsWrittenOut(assignment))
             _accumulates = true;
         else if (assignment.Target is IPropertyReferenceOperation { Instance.Type.Name: "OrderedDictionary" } ordered
             && !Mentions(value, ordered))
@@ -182,16 +187,6 @@ internal sealed class LoopOrder
         && holder.DescendantsAndSelf().OfType<ILocalReferenceOperation>().Any(used => _own.Contains(used.Local) && !IsNew(used.Local));
 
     private bool IsNew(ILocalSymbol local) => Body.Unwrap(_body.ValueOf(local)) is IObjectCreationOperation;
-
-    /// <summary>Whether the loop takes only the element with a certain key, or skips all others.</summary>
-    private bool IsSearchByKey(ILoopOperation loop) => loop.Body.DescendantsAndSelf().OfType<IConditionalOperation>().Any(choice =>
-    {
-        bool skips = choice.WhenTrue.DescendantsAndSelf().Any(static step => step is IBranchOperation { BranchKind: BranchKind.Continue });
-        BinaryOperatorKind wanted = skips ? BinaryOperatorKind.NotEquals : BinaryOperatorKind.Equals;
-        return choice.Condition.DescendantsAndSelf().Any(test =>
-            ((test as IBinaryOperation)?.OperatorKind == wanted || test is IInvocationOperation { TargetMethod.Name: "Equals" })
-            && test.ChildOperations.Select(static side => (side as IArgumentOperation)?.Value ?? side).Any(IsKeyOfElement));
-    });
 
     private bool IsKeyOfElement(IOperation value) => IsOwn(value) && !MayRepeat(value);
 

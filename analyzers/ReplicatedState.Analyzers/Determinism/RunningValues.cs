@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Analyzers.Correctness;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
@@ -11,14 +12,15 @@ internal sealed class RunningValues
 {
     private const string AnyIndex = "[]";
     private readonly Dictionary<string, BinaryOperatorKind> _operators = [];
-    private readonly ILoopOperation _loop;
+    private readonly Body _body;
     private readonly Func<IOperation?, bool> _isOwn;
 
     /// <param name="loop">The loop.</param>
+    /// <param name="body">The body that it is in.</param>
     /// <param name="isOwn">Whether a value belongs to the current element.</param>
-    public RunningValues(ILoopOperation loop, Func<IOperation?, bool> isOwn)
+    public RunningValues(ILoopOperation loop, Body body, Func<IOperation?, bool> isOwn)
     {
-        _loop = loop;
+        _body = body;
         _isOwn = isOwn;
         foreach (IOperation operation in loop.Body.Descendants())
         {
@@ -42,10 +44,6 @@ internal sealed class RunningValues
     public bool AreIn(IOperation expression, bool alsoIndexed = false) => expression.DescendantsAndSelf().Any(part =>
         PathOf(part) is { } path && _operators.ContainsKey(path) && (alsoIndexed || !path.Contains(AnyIndex)) && !_isOwn(part));
 
-    /// <summary>How often the loop names a variable.</summary>
-    public int UsesOf(IOperation variable) =>
-        PathOf(variable) is { } path ? _loop.Body.Descendants().Count(part => PathOf(part) == path) : 0;
-
     private void Note(IOperation target, string suffix, BinaryOperatorKind kind)
     {
         if (_isOwn(target) || PathOf(target) is not { } path)
@@ -56,8 +54,10 @@ internal sealed class RunningValues
         _operators[path + suffix] = kind;
     }
 
-    private static string? PathOf(IOperation? reference) => reference switch
+    private string? PathOf(IOperation? reference) => reference switch
     {
+        ILocalReferenceOperation { Type.IsReferenceType: true } alias when PathOf(_body.EarlierValueOf(alias)) is { } path => path,
+        IConditionalAccessInstanceOperation accessed => PathOf(MachineMembers.Accessed(accessed)),
         ILocalReferenceOperation local => local.Local.Name,
         IParameterReferenceOperation given => given.Parameter.Name,
         IInstanceReferenceOperation => "this",

@@ -24,10 +24,7 @@ internal static class UtcDates
 
     public static bool IsUtc(IOperation? date, Body body) => Body.Unwrap(date) switch
     {
-        // The position ends the search in a declaration that uses its own variable.
-        ILocalReferenceOperation local => body.ValueOf(local.Local) is { } value
-            && value.Syntax.Span.End <= local.Syntax.SpanStart
-            && IsUtc(value, body),
+        ILocalReferenceOperation local => IsUtc(body.EarlierValueOf(local), body),
         IInvocationOperation { TargetMethod.Name: "ToUniversalTime" } => true,
         IInvocationOperation call => call.Arguments.Any(IsKindOfUtc)
             || call.Arguments.Any(IsStyleOfUtc)
