@@ -31,7 +31,8 @@ public sealed class CompatibilityAnalyzer : DiagnosticAnalyzer
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
     {
-        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
+        // A type that a tool wrote is stored like any other.
+        context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.Analyze | GeneratedCodeAnalysisFlags.ReportDiagnostics);
         context.EnableConcurrentExecution();
         context.RegisterCompilationStartAction(Start);
     }
@@ -113,7 +114,15 @@ public sealed class CompatibilityAnalyzer : DiagnosticAnalyzer
             }
 
             if (released is not null)
-                return ContractComparison.FindBreak(entry, released, releasedVersion, persisted.Contains(entry.Key));
+            {
+                bool isPersisted = persisted.Contains(entry.Key);
+                bool hasNewCase = entry.Kind == ContractKind.Union && entry.Parts.Count > released.Parts.Count;
+                return ContractComparison.FindBreak(entry, released, releasedVersion, isPersisted)
+                    ?? (hasNewCase && isPersisted && machine.Version <= releasedVersion
+                        ? new ContractBreak(CompatibilityRules.CaseNeedsVersion, $"{releasedVersion}")
+                        : null);
+            }
+
             if (entry.IsType && gone.Find(old => old.IsType && old.Name == entry.Name) is { } other)
                 return new ContractBreak(CompatibilityRules.ShapeChanged, $"it was released as {other.Described}");
             bool needsVersion = entry.Kind is ContractKind.Command or ContractKind.Event or ContractKind.State;

@@ -74,6 +74,13 @@ internal static class CompatibilityRules
         + "raise Version, and say Since here, so that nobody uses it before every node knows it",
         DiagnosticSeverity.Warning);
 
+    public static readonly DiagnosticDescriptor CaseNeedsVersion = Create(
+        "RSM3012",
+        "An addition to a released machine needs Since",
+        "Version {1} of the machine was released with fewer cases of {0}: "
+        + "raise Version, because a node halts the machine if another binary of its version has other cases",
+        DiagnosticSeverity.Warning);
+
     public static readonly DiagnosticDescriptor MachineMissing = new(
         "RSM3013",
         "A released machine must not be removed",
@@ -96,10 +103,17 @@ internal static class CompatibilityRules
         "Released versions must keep their migrations",
         "Nodes could not replay the log of {0} as it was released: {1}");
 
+    public static readonly DiagnosticDescriptor FormChanged = Create(
+        "RSM3016",
+        "A released type must keep its form",
+        "The form of {0} changed: {1}; logs and snapshots have the released form, so undo it, "
+        + "or, if the bytes are the same, correct the line in ReplicatedState.Shipped.txt",
+        DiagnosticSeverity.Warning);
+
     public static readonly ImmutableArray<DiagnosticDescriptor> All =
     [
         NotInContract, Removed, Reused, ArgumentsChanged, KindChanged, NameChanged, KeyMoved, EnumRenumbered, StateRetyped, ShapeChanged,
-        InvalidLine, NeedsVersion, MachineMissing, VersionChanged, MigrationsChanged,
+        InvalidLine, NeedsVersion, MachineMissing, VersionChanged, MigrationsChanged, FormChanged,
     ];
 
     private const string Category = "ReplicatedState.Compatibility";

@@ -30,11 +30,17 @@ internal static class ContractBuilder
                 FindMember(symbol, member.Member, member.Name, KnownNames.StateAttribute));
         foreach (TypeModel type in machine.Types.OrderBy(static type => type.TypeName, StringComparer.Ordinal))
         {
-            INamedTypeSymbol? declared = type.Shape is TypeShape.Object or TypeShape.Union or TypeShape.Enum
+            INamedTypeSymbol? declared = type.Shape is TypeShape.Object or TypeShape.Union or TypeShape.Enum or TypeShape.Custom
                 ? TypeNames.Find(compilation, type.TypeName)
                 : null;
             if (type.Shape == TypeShape.Object)
-                Add($"object {WithoutGlobal(type.TypeName)} {{ {string.Join(", ", type.Members.Select(Describe))} }}", declared);
+                Add(
+                    $"object {WithoutGlobal(type.TypeName)} {{ "
+                    + $"{string.Join(", ", type.Members.Select(member => Describe(member, machine.Types)))} "
+                    + $"}}{(type.IsNamed ? ContractLine.By + ContractLine.Names : "")}",
+                    declared);
+            else if (type is { Shape: TypeShape.Custom, IsFormattedByMember: false })
+                Add($"object {WithoutGlobal(type.TypeName)} {{ }}{ByFormatter(type)}", declared);
             else if (type.Shape == TypeShape.Union)
                 Add(
                     $"union {WithoutGlobal(type.TypeName)} {{ "
@@ -42,7 +48,7 @@ internal static class ContractBuilder
                     + "}",
                     declared);
             else if (type.Shape == TypeShape.Enum && declared is { TypeKind: TypeKind.Enum })
-                Add($"enum {WithoutGlobal(type.TypeName)} {{ {string.Join(", ", Constants(declared))} }}", declared);
+                Add($"enum {WithoutGlobal(type.TypeName)} {{ {string.Join(", ", Constants(type))} }}", declared);
         }
 
         return entries;
@@ -50,8 +56,11 @@ internal static class ContractBuilder
         void Add(string rest, ISymbol? place)
         {
             if (ContractLine.Parse($"{machine.Name}: {rest}") is { } entry)
-                entries.Add((entry, place is { } known && known.Locations.Any(static location => location.IsInSource) ? known : symbol));
+                entries.Add((entry, place is not null && IsOwn(place.FirstLocation()) ? place : symbol));
         }
+
+        // In an editor, the types of referenced projects are in source too, but only this project's source can get a diagnostic.
+        bool IsOwn(Location? location) => location?.SourceTree is { } tree && compilation.ContainsSyntaxTree(tree);
     }
 
     /// <summary>The types that the log, the state or the hash of applied entries contains, by their names in the contract.</summary>
@@ -85,17 +94,17 @@ internal static class ContractBuilder
             + $"-> {WithoutGlobal(call.ResultTypeName)}{VersionSuffix("since", call.Since, 1)}";
     }
 
-    private static string Describe(MemberModel member) =>
+    private static string Describe(MemberModel member, EquatableArray<TypeModel> types) =>
         member.Role == MemberRole.Hole
             ? "-"
             : $"{WithoutGlobal(member.TypeName)} "
-                + $"{member.Name}{(member.Key.Length == 0 || member.Key == member.Name ? "" : $" as {member.Key}")}";
+                + $"{member.Name}{(member.Key.Length == 0 || member.Key == member.Name ? "" : $" as {member.Key}")}"
+                + (types[member.Type.Type] is { IsFormattedByMember: true } custom ? ByFormatter(custom) : "");
 
-    private static IEnumerable<string> Constants(INamedTypeSymbol enumeration) =>
-        enumeration.GetMembers()
-            .OfType<IFieldSymbol>()
-            .Where(static field => field.HasConstantValue)
-            .Select(static field => $"{field.Name} = {field.ConstantValue}");
+    private static string ByFormatter(TypeModel type) => ContractLine.By + WithoutGlobal(type.FormatterName);
+
+    private static IEnumerable<string> Constants(TypeModel enumeration) =>
+        enumeration.EnumMembers.Select(static member => $"{member.Name} = {member.Value}");
 
     /// <summary>Hashes in hexadecimal, explicit numbers in decimal.</summary>
     private static string Key(uint id) => id < 0x8000_0000 ? $"{id}" : $"0x{id:X8}";

@@ -29,6 +29,8 @@ internal static class ContractComparison
             ContractKind.Object => ObjectChange(now, released, isPersisted),
             _ => null,
         };
+        if (change is null && now.Kind == ContractKind.Object)
+            return FormChange(now, released) is { } form ? new ContractBreak(CompatibilityRules.FormChanged, form) : null;
         if (change is null)
         {
             return VersionChange(now, released, releasedVersion) is { } moved
@@ -85,6 +87,8 @@ internal static class ContractComparison
     /// <summary>A change of how a replica gets from one released version to the next, or null.</summary>
     private static string? MigrationChange(ContractEntry now, ContractEntry released)
     {
+        if (now.Since < released.Since)
+            return $"Version was {released.Since}, and a binary with a lower one halts where that version is in effect; restore it";
         int oldest = now.Oldest ?? 1;
         if (oldest > released.Since)
             return $"OldestVersion is above the released version {released.Since}, so no node could use its data; release {oldest} first";
@@ -100,7 +104,7 @@ internal static class ContractComparison
 
         IEnumerable<int?> Migrations(ContractEntry machine) => machine.Parts
             .Select(static part => (int?)int.Parse(part, CultureInfo.InvariantCulture))
-            .Where(version => version > oldest && version <= Math.Min(released.Since, now.Since));
+            .Where(version => version > oldest && version <= released.Since);
     }
 
     /// <summary>A change of what a released version contains, or null. Queries aren't logged, so their versions may change.</summary>
@@ -140,10 +144,12 @@ internal static class ContractComparison
     /// </summary>
     private static string? ObjectChange(ContractEntry now, ContractEntry released, bool isPersisted)
     {
+        if (HasFormatter(now) != HasFormatter(released))
+            return HasFormatter(now) ? $"it was released without the formatter {now.Type}" : $"it had the formatter {released.Type}";
         for (int i = 0; i < released.Parts.Count; i++)
         {
             string? after = i < now.Parts.Count ? now.Parts[i] : null;
-            if (after != released.Parts[i])
+            if (after is null || WithoutFormatter(after) != WithoutFormatter(released.Parts[i]))
                 return $"member {i + 1} was '{released.Parts[i]}', and now {(after is null ? "there is none" : $"is '{after}'")}";
         }
 
@@ -151,6 +157,19 @@ internal static class ContractComparison
             ? $"'{now.Parts[released.Parts.Count]}' is new, and binaries that lack it refuse it in commands and in the state"
             : null;
     }
+
+    /// <summary>
+    /// Another form for the same members, or null. It may be harmless: a formatter may have been renamed, and a line may omit the form.
+    /// </summary>
+    private static string? FormChange(ContractEntry now, ContractEntry released) =>
+        now.Type == released.Type && now.Parts.Take(released.Parts.Count).SequenceEqual(released.Parts)
+            ? null
+            : $"'{released.Line}' became '{now.Line}'";
+
+    private static bool HasFormatter(ContractEntry entry) => entry.Type is not ("" or ContractLine.Names);
+
+    private static string WithoutFormatter(string member) =>
+        member.LastIndexOf(ContractLine.By, StringComparison.Ordinal) is var end and >= 0 ? member.Substring(0, end) : member;
 
     private static Dictionary<string, string> Numbers(ContractEntry entry)
     {

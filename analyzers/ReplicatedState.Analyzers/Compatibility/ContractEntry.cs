@@ -27,7 +27,9 @@ internal enum ContractKind
 /// <param name="Parts">
 /// Parameters, members of an enumeration or object, cases of a union, or the versions that a machine migrates to, in their order.
 /// </param>
-/// <param name="Type">The result of a call, or the type of an event or state member.</param>
+/// <param name="Type">
+/// The result of a call, or the type of an event or state member. For an object: its formatter, or that it is encoded by names.
+/// </param>
 /// <param name="Since">The machine version that added it. For a machine: its version.</param>
 /// <param name="Until">The machine version that dropped a state member; null if none has.</param>
 internal sealed record ContractEntry(

@@ -16,6 +16,8 @@ namespace ReplicatedState.Analyzers.Compatibility;
 /// bank: state 0x91C07A11 _accounts: SortedDictionary&lt;string, Account&gt; since 2
 /// bank: enum Demo.Color { Red = 0, Green = 1 }
 /// bank: object Demo.Account { string Owner, long Balance }
+/// bank: object Demo.Note { string Text, long Cents by Demo.CentsFormatter } by names
+/// bank: object Demo.Money { } by Demo.MoneyFormatter
 /// bank: union Demo.Event { Demo.Opened = 0, Demo.Closed = 1 }
 /// *RETIRED* bank: command 0x8F3A21B1 Close
 /// </code>
@@ -23,6 +25,12 @@ namespace ReplicatedState.Analyzers.Compatibility;
 internal static class ContractLine
 {
     public const string Retired = "*RETIRED* ";
+
+    /// <summary>Precedes the formatter of an object or a member, or <see cref="Names"/>.</summary>
+    public const string By = " by ";
+
+    /// <summary>Marks an object that is encoded as a map.</summary>
+    public const string Names = "names";
 
     private const string Id = @"(?<key>0x[0-9A-F]{8}|\d+)";
     private static readonly Regex Frame = new(
@@ -33,16 +41,17 @@ internal static class ContractLine
         $@"^{Id} (?<name>[^(]+)\((?<parts>.*)\) -> (?<type>.+?)( since (?<since>\d{{1,9}}))?$", RegexOptions.CultureInvariant);
     private static readonly Regex State = new(
         $@"^{Id} (?<name>.+?): (?<type>.+?)( since (?<since>\d{{1,9}}))?( until (?<until>\d{{1,9}}))?$", RegexOptions.CultureInvariant);
-    private static readonly Regex Shape = new(@"^(?<key>(?<name>.+?)) \{ (?<parts>.*?) ?\}$", RegexOptions.CultureInvariant);
+    private static readonly Regex Shape = new(
+        $@"^(?<key>(?<name>.+?)) \{{ (?<parts>.*?) ?\}}({By}(?<type>[^}}]+))?$", RegexOptions.CultureInvariant);
     private static readonly Regex Removed = new($@"^{Id} (?<name>[^(]+?)(\(.*|: .*)?$", RegexOptions.CultureInvariant);
 
     /// <summary>Whether a line is empty or a comment.</summary>
-    public static bool IsBlank(string line) => line.Trim().Length == 0 || line[0] == '#';
+    public static bool IsBlank(string line) => Trim(line) is var text && (text.Length == 0 || text[0] == '#');
 
     /// <summary>The parsed line, or null if it is invalid.</summary>
     public static ContractEntry? Parse(string line)
     {
-        string text = line.TrimEnd();
+        string text = Trim(line);
         bool isRetired = text.StartsWith(Retired, StringComparison.Ordinal);
         Match frame = Frame.Match(isRetired ? text.Substring(Retired.Length) : text);
         if (!frame.Success || !Enum.TryParse(frame.Groups["kind"].Value, ignoreCase: true, out ContractKind kind))
@@ -74,6 +83,9 @@ internal static class ContractLine
             Oldest = Version(match.Groups["oldest"]),
         };
     }
+
+    // A file that was appended to another brings its byte order mark along.
+    private static string Trim(string line) => line.TrimStart('\uFEFF').Trim();
 
     private static int? Version(Group written) => written.Success ? int.Parse(written.Value, CultureInfo.InvariantCulture) : null;
 

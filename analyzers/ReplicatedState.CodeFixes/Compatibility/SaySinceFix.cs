@@ -36,7 +36,7 @@ public sealed class SaySinceFix : SyntaxFix
         int since = System.Math.Max(version, released + 1);
         (SyntaxNode? before, SyntaxNode? after) = finding.Diagnostic.Id == "RSM3012"
             ? OnMember(member, since)
-            : OnParameter(member, finding.Diagnostic, since);
+            : OnParameters(member, finding, since);
         if (before is null || after is null)
             yield break;
         SyntaxNode root = raised is null
@@ -46,19 +46,27 @@ public sealed class SaySinceFix : SyntaxFix
         yield return new Rewrite($"Set Since to {since}", root, "Since");
     }
 
+    // Several fields in one declaration share its attribute, and the others may be released.
     private static (SyntaxNode?, SyntaxNode?) OnMember(MemberDeclarationSyntax member, int since) =>
-        AttributeArguments.Find(member, "Command", "State") is { } attribute
+        member is not FieldDeclarationSyntax { Declaration.Variables.Count: > 1 }
+        && AttributeArguments.Find(member, "Command", "State") is { } attribute
             ? (attribute, AttributeArguments.With(attribute, "Since", $"{since}"))
             : (null, null);
 
-    private static (SyntaxNode?, SyntaxNode?) OnParameter(MemberDeclarationSyntax member, Diagnostic diagnostic, int since)
+    /// <summary>Marks the new parameter and those after it, which need a version too.</summary>
+    private static (SyntaxNode?, SyntaxNode?) OnParameters(MemberDeclarationSyntax member, Finding finding, int since)
     {
-        if (!diagnostic.Properties.TryGetValue("FixData", out string? name)
-            || (member as MethodDeclarationSyntax)?.ParameterList.Parameters
-                .FirstOrDefault(parameter => parameter.Identifier.ValueText == name) is not { AttributeLists.Count: 0 } added)
+        if (!finding.Diagnostic.Properties.TryGetValue("FixData", out string? name)
+            || member is not MethodDeclarationSyntax { ParameterList: var all })
+            return (null, null);
+        ParameterSyntax[] added = [.. all.Parameters
+            .SkipWhile(parameter => parameter.Identifier.ValueText != name)
+            .Where(parameter => finding.Model.GetDeclaredSymbol(parameter)?.Type.Name != "CommandContext")];
+        if (added.Length == 0 || added.Any(static parameter => parameter.AttributeLists.Count > 0 || parameter.Default is null))
             return (null, null);
         AttributeListSyntax list = SyntaxFactory.ParseMemberDeclaration($"[Since({since})] int member;")!.AttributeLists[0]
             .WithTrailingTrivia(SyntaxFactory.Space);
-        return (added, added.WithoutLeadingTrivia().AddAttributeLists(list).WithLeadingTrivia(added.GetLeadingTrivia()));
+        return (all, all.ReplaceNodes(
+            added, (old, _) => old.WithoutLeadingTrivia().AddAttributeLists(list).WithLeadingTrivia(old.GetLeadingTrivia())));
     }
 }

@@ -60,6 +60,12 @@ internal sealed record TypeModel
     /// <summary>Custom: the expression that creates the user's formatter.</summary>
     public string Formatter { get; init; } = "";
 
+    /// <summary>Custom: the formatter's type in C#.</summary>
+    public string FormatterName { get; init; } = "";
+
+    /// <summary>Custom: whether a member names the formatter, instead of the type.</summary>
+    public bool IsFormattedByMember { get; init; }
+
     /// <summary>Objects: whether it is a class that other classes may derive from.</summary>
     public bool IsOpen { get; init; }
 

@@ -39,6 +39,8 @@ internal static class FormatterParser
             Identifier = identifier,
             IsReference = type.IsReferenceType,
             Formatter = instance!,
+            FormatterName = formatter.ToDeclaredName(),
+            IsFormattedByMember = attribute != type.FindAttribute(KnownNames.MessagePackFormatter),
             ShortName = type.Name,
         };
     }

@@ -104,6 +104,23 @@ public sealed class ContractFixTests
             .Replace("Sell(int count)", "Sell(int count, [Since(3)] int discount = 0)", StringComparison.Ordinal)
             .Replace("(\"shop\")", "(\"shop\", Version = 3)", StringComparison.Ordinal));
 
+    [Fact]
+    public Task All_new_parameters_get_Since() => FixesAsync(
+        new SaySinceFix(),
+        Source().Replace("Sell(int count)", "Sell(int count, int discount = 0, bool gift = false)", StringComparison.Ordinal),
+        Source()
+            .Replace("(int count)", "(int count, [Since(2)] int discount = 0, [Since(2)] bool gift = false)", StringComparison.Ordinal)
+            .Replace("(\"shop\")", "(\"shop\", Version = 2)", StringComparison.Ordinal));
+
+    [Fact]
+    public Task A_released_field_does_not_get_the_Since_of_a_new_one_in_its_declaration()
+    {
+        string source = Source().Replace("int _left;", "int _left, _returned;", StringComparison.Ordinal);
+
+        Assert.NotEqual(Source(), source);
+        return FixesAsync(new SaySinceFix(), source, source);
+    }
+
     private static async Task FixesAsync(CodeFixProvider fix, string before, string after)
     {
         AdditionalText[] files =

@@ -266,6 +266,8 @@ public sealed class CompatibilityAnalyzerTests
     [InlineData("3 oldest 1 migrates to 2, 3", "Version = 4, OldestVersion = 2", "4", "the migration to version 3 is missing")]
     [InlineData("2 oldest 1", "Version = 3", "2", "version 2 was released without a migration")]
     [InlineData("2 oldest 2", "Version = 2", "", "OldestVersion was 2")]
+    [InlineData("3 oldest 1 migrates to 2, 3", "Version = 2", "2", "Version was 3")]
+    [InlineData("3", "Version = 2", "", "Version was 3")]
     [InlineData("1", "Version = 2, OldestVersion = 2", "", "OldestVersion is above the released version 1")]
     public async Task A_change_of_released_migrations_is_reported(string released, string versions, string migrations, string why)
     {
@@ -315,7 +317,7 @@ public sealed class CompatibilityAnalyzerTests
             .Select(static diagnostic => diagnostic.Id)];
     }
 
-    private static async Task<Diagnostic[]> FindAsync(string source, string? shipped, string? unshipped)
+    internal static async Task<Diagnostic[]> FindAsync(string source, string? shipped, string? unshipped)
     {
         var files = new List<AdditionalText>();
         if (shipped is not null)
