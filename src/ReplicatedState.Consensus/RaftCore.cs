@@ -111,6 +111,10 @@ public sealed partial class RaftCore
         _log.LastLogTimeMs,
         _halted);
 
+    /// <summary>The log time that this leader would give an entry now, in Unix milliseconds; null where this node doesn't lead.</summary>
+    public long? NextLogTimeMs =>
+        _role == RaftRole.Leader ? _logClock.Next(_log.LastLogTimeMs, Clock, Members.Voters, _progress).StampMs : null;
+
     /// <summary>The configuration that is in force at an index, and the index of its entry; for a snapshot at that index.</summary>
     /// <param name="index">An index from the log's base to its last index.</param>
     public (ulong Index, Configuration Configuration) ConfigurationAt(ulong index) => _configurations.At(index);

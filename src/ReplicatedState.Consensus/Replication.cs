@@ -50,7 +50,7 @@ public sealed partial class RaftCore
             ClockReading reported = peer.ReportedClock;
             bool isSelf = peer.Id == _config.Self;
             peer.Reset(_log.Last.Index + 1, isSelf ? _durable.Index : 0);
-            peer.ReportedClock = reported; // the clocks were reported with the votes, and are still valid
+            peer.ReportedClock = reported; // from its vote, or from an earlier term until it answers
             if (isSelf)
                 peer.BecomeReplicate();
         }

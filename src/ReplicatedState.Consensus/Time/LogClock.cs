@@ -21,17 +21,20 @@ internal sealed class LogClock(RaftId self)
     /// <param name="progress">The clocks that they reported.</param>
     public long Stamp(long previousMs, ClockReading now, ImmutableArray<RaftId> voters, ProgressTable progress)
     {
-        long elapsedMs = Math.Max(0, now.MonotonicMs - _lastMonotonicMs);
+        (long stampMs, _lastMonotonicMs) = Next(previousMs, now, voters, progress);
+        return stampMs;
+    }
+
+    /// <summary>What <see cref="Stamp"/> would return, and the monotonic time that this stamp accounts for.</summary>
+    public (long StampMs, long MonotonicMs) Next(long previousMs, ClockReading now, ImmutableArray<RaftId> voters, ProgressTable progress)
+    {
         long medianMs = Median(now, voters, progress);
         if (medianMs > previousMs)
-        {
-            _lastMonotonicMs = now.MonotonicMs;
-            return medianMs;
-        }
+            return (medianMs, now.MonotonicMs);
 
         // The remainder of an odd number counts for the next stamp.
-        _lastMonotonicMs += elapsedMs - (elapsedMs % 2);
-        return previousMs + (elapsedMs / 2);
+        long halfMs = Math.Max(0, now.MonotonicMs - _lastMonotonicMs) / 2;
+        return (previousMs + halfMs, _lastMonotonicMs + (2 * halfMs));
     }
 
     /// <summary>A member's current wall clock, estimated from its last report; null before the first report.</summary>

@@ -101,6 +101,26 @@ public sealed class LogTimeTests
         Assert.Equal(ReplyStatus.Ok, call.Status);
     }
 
+    [Theory]
+    [InlineData(1, 1000)]
+    [InlineData(3, 10_000)]
+    [InlineData(3, 120_000)]
+    public void After_all_clocks_were_set_back_a_timer_of_an_idle_group_takes_twice_its_delay_and_one_entry(int nodes, int delayMs)
+    {
+        TestCluster cluster = TestCluster.Formed(nodes);
+        foreach (TestNode node in cluster.Nodes)
+            node.WallSkewMs = -3_600_000;
+        cluster.RunFor(1000);
+        TestCall set = cluster.Leader.Command(Tally.Schedule(delayMs, Tally.Add("a", 1)));
+        cluster.RunUntil(() => set.IsComplete);
+
+        cluster.RunFor(delayMs);
+        Assert.Equal(1, cluster.Leader.Group()!.Timers);
+        cluster.RunFor(delayMs + 1000);
+
+        Assert.Equal((0, set.Index + 1), (cluster.Leader.Group()!.Timers, cluster.Leader.Group()!.LastIndex));
+    }
+
     [Fact]
     public void A_wrong_clock_is_logged_once_by_the_leader_and_so_is_its_correction()
     {

@@ -38,11 +38,11 @@ internal sealed class LogTime(
         return null;
     }
 
-    /// <summary>Whether a timer or an expiry will need an entry within a time from the last look.</summary>
+    /// <summary>Whether a timer or an expiry will need an entry within a time.</summary>
     public bool IsEntryDueWithin(long ms)
     {
         (long timerMs, long expiryMs) = machine.Position.Next;
-        return _clocks.MedianMs + ms >= Math.Min(timerMs, expiryMs);
+        return core.NextLogTimeMs + ms >= Math.Min(timerMs, expiryMs);
     }
 
     /// <summary>Compares the clocks, and proposes a tick if one is due.</summary>
@@ -84,7 +84,7 @@ internal sealed class LogTime(
         if (space.IsLow || reports.LackOfSpace is not null
             || machine.HaltReason is not null || machine.Applied != lastIndex || !machine.IsFilled)
             return;
-        if (_clocks.MedianMs is not { } logTimeMs)
+        if (core.NextLogTimeMs is not { } logTimeMs)
             return;
 
         // Everything is applied, so the position is exact, also while the machine is lent for queries.
