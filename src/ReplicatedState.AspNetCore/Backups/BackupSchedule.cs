@@ -130,9 +130,7 @@ internal sealed partial class BackupSchedule(
         BackupCatalog catalog = _catalog ??= new BackupCatalog(target);
         List<ListedBackup> own =
             [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
-        // A backup by a clock that was far ahead must not suspend the schedule.
-        BackupSummary? newest = own.Where(backup => !_unverified.Contains(backup.Name))
-            .LastOrDefault(backup => backup.Summary!.SavedAtMs < clock.WallMs + IntervalMs)?.Summary;
+        BackupSummary? newest = NewestOf(own);
         if (newest?.SavedAtMs > (_newest?.SavedAtMs ?? 0))
         {
             OnNewest(newest);
@@ -149,6 +147,15 @@ internal sealed partial class BackupSchedule(
             if (leftOver is not null)
                 throw new IOException($"It is saved, but {leftOver}");
         }
+    }
+
+    /// <summary>A backup by a clock that was far ahead must not suspend the schedule, also not when its date comes.</summary>
+    private BackupSummary? NewestOf(List<ListedBackup> own)
+    {
+        List<BackupSummary> past = [.. own.Where(backup => !_unverified.Contains(backup.Name))
+            .Select(static backup => backup.Summary!)
+            .Where(backup => backup.SavedAtMs < clock.WallMs + IntervalMs)];
+        return past.FindLast(backup => past.FindLast(other => other.Epoch == backup.Epoch && other.IsAheadOf(backup)) is null);
     }
 
     /// <summary>A restored node that has met an old member isn't ready, but it leads, and its own clients go on writing.</summary>

@@ -78,6 +78,13 @@ internal sealed record BackupSummary(
     public bool IsAheadOf(BackupSummary other) =>
         Groups.Any(group => other.Groups.Any(same => same.Group == group.Group && same.LastIndex < group.LastIndex));
 
+    /// <summary>Whether this backup shows that another one of the same history lacks an entry up to a log time.</summary>
+    public bool KnowsEntryBeyond(BackupSummary other, long untilMs) =>
+        Epoch == other.Epoch
+        && Groups.Any(group => other.Groups.Any(same => same.Group == group.Group
+            && ((same.LastIndex < group.FirstIndex && group.FirstMs <= untilMs)
+                || (same.LastIndex < group.LastIndex && group.LastMs <= untilMs))));
+
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, BackupJson.Default.BackupSummary);
 }
 

@@ -41,8 +41,15 @@ public sealed class FolderBackupTarget(string folder) : IBackupTarget
         _disk.CreateDirectory(_folder);
         foreach (FileInfo part in new DirectoryInfo(_folder).GetFiles($"*{BackupSummary.Extension}.*.part"))
         {
-            if (TimeProvider.System.GetUtcNow() - part.LastWriteTimeUtc > AbandonedAfter)
-                part.Delete();
+            try
+            {
+                if (TimeProvider.System.GetUtcNow() - part.LastWriteTimeUtc > AbandonedAfter)
+                    part.Delete();
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // Another user's leftover must not prevent new backups.
+            }
         }
 
         return new PendingFile(Path.Combine(_folder, name));

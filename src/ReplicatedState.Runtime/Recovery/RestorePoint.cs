@@ -8,6 +8,8 @@ namespace ReplicatedState.Runtime.Recovery;
 /// <param name="Group">That machine; null for the only one.</param>
 internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, string? Group = null)
 {
+    private const string Incomplete = "lacks entries before that point: the clock of its node may have been ahead";
+
     /// <summary>What a backup can restore instead, as the end of a sentence; null if it has this point.</summary>
     /// <exception cref="InvalidConfigurationException">It isn't clear which machine the index is of.</exception>
     public string? WhyOutside(BackupSummary backup)
@@ -73,7 +75,7 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
         ListedBackup?[] nearest = [all.LastOrDefault(IsAfter), all.FirstOrDefault(backup => !IsAfter(backup))];
         throw new InvalidSnapshotException(
             $"No backup can restore {this}. "
-            + string.Join(' ', nearest.OfType<ListedBackup>().Select(near => $"{near.Name} {WhyOutside(near.Summary!)}.")));
+            + string.Join(' ', nearest.OfType<ListedBackup>().Select(near => $"{near.Name} {WhyOutside(near.Summary!) ?? Incomplete}.")));
     }
 
     public override string ToString() => TimeMs is { } time ? BackupSummary.TimeOf(time) : $"index {Index}";
@@ -91,7 +93,9 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     {
         if (TimeMs is null && Index is null)
         {
-            return backups.LastOrDefault(other => other.Summary!.IsAheadOf(backups[^1].Summary!)) is { } ahead
+            // A forced recovery may have dropped the last entries of an earlier epoch.
+            BackupSummary newest = backups[^1].Summary!;
+            return backups.LastOrDefault(other => !(other.Summary!.Epoch < newest.Epoch) && other.Summary.IsAheadOf(newest)) is { } ahead
                 ? throw new InvalidSnapshotException($"{ahead.Name} has entries that the newer {backups[^1].Name} lacks. Name one file.")
                 : [backups[^1]];
         }
@@ -110,12 +114,23 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             BackupSummary backup = backups[i].Summary!;
             // The time of an index isn't known yet, and the other machines' snapshots may be later.
             if (WhyOutside(backup) is null && (i == 0 || Index is null || RangeIn(backup)!.FirstMs == backup.FromMs))
-                return i + 1 < backups.Length && Completes(backups[i + 1].Summary!, backup) ? backups[i..(i + 2)] : [backups[i]];
-            if (i > 0 && WhyOutside(backup.After(backups[i - 1].Summary!)) is null)
+            {
+                if (i + 1 < backups.Length && Completes(backups[i + 1].Summary!, backup) && IsWhole(backups[i + 1].Summary!))
+                    return backups[i..(i + 2)];
+                if (IsWhole(backup))
+                    return [backups[i]];
+            }
+            else if (i > 0 && WhyOutside(backup.After(backups[i - 1].Summary!)) is null && IsWhole(backup))
+            {
                 return [backups[i - 1], backups[i]];
+            }
         }
 
         return null;
+
+        // A backup claims the moments up to its node's clock. Only the other backups can show that this clock was ahead.
+        bool IsWhole(BackupSummary backup) =>
+            TimeMs is not { } time || !Array.Exists(backups, other => other.Summary!.KnowsEntryBeyond(backup, time));
     }
 
     /// <summary>

@@ -60,17 +60,35 @@ internal static class BackupCommand
             ? (TimeProvider.System.GetUtcNow() - GlobalOptions.DurationOf(Age, age, isAge: true)).ToUnixTimeMilliseconds()
             : long.MaxValue;
         var target = new FolderBackupTarget(call.Get(Folder));
-        IReadOnlyList<ListedBackup> expired;
+        IReadOnlyList<ListedBackup> all, expired;
         using (new Progress("Checking the backups that stay"))
-            expired = await new BackupCatalog(target).FindExpiredAsync(
-                OpenedBackup.ListFolder(call.Get(Folder)), beforeMs, call.Get(Keep) ?? 1, call.Cancellation);
-        Print(call, expired);
+        {
+            all = OpenedBackup.ListFolder(call.Get(Folder));
+            expired = await new BackupCatalog(target).FindExpiredAsync(all, beforeMs, call.Get(Keep) ?? 1, call.Cancellation);
+        }
+
+        // A file that can't be read never expires, so the folder would fill unnoticed.
+        ListedBackup[] unreadable = [.. all.Where(static backup => backup.Problem is not null)];
+        Print(call, [.. unreadable, .. expired]);
         if (expired.Count > 0 && !call.Get(Yes))
             throw new ToolException(ExitCode.NotConfirmed, "Nothing was deleted. To delete these, run the command again with --yes.");
+        int deleted = 0;
         foreach (ListedBackup backup in expired)
-            await target.DeleteAsync(backup.Name, call.Cancellation);
-        Printer.Tell($"Backups deleted: {expired.Count}.");
-        return ExitCode.Done;
+        {
+            try
+            {
+                await target.DeleteAsync(backup.Name, call.Cancellation);
+                deleted++;
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                // One file that is on hold must not keep all later ones.
+                Printer.Tell($"{backup.Name} can't be deleted: {failure.Message}");
+            }
+        }
+
+        Printer.Tell($"Backups deleted: {deleted}.");
+        return deleted == expired.Count && unreadable.Length == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
     private static void Print(Invocation call, IReadOnlyList<ListedBackup> backups)

@@ -112,6 +112,24 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_backup_with_a_wrong_date_replaces_none_when_that_date_comes()
+    {
+        await using var node = new ObservedNode("n1");
+        Schedule(node);
+        await node.StartAsync();
+        await SavesAsync(node);
+        Pass(4, node);
+        string early = await SavesAsync(node);
+        await node.Stock.PutAsync(1);
+        Pass(2, node);
+        await node.HoldsAsync("a backup by the corrected clock", () => Task.FromResult(Files().Length == 3));
+
+        Pass(4, node);
+
+        await node.HoldsAsync("the next backup", () => Task.FromResult(Files()[^1] != early));
+    }
+
+    [Fact]
     public async Task A_target_that_hangs_is_reported_and_its_call_is_cancelled()
     {
         var target = new HangingTarget();
@@ -240,42 +258,6 @@ public sealed class BackupScheduleTests : IDisposable
         await node.HoldsAsync("a backup", async () => await node.MetricAsync("backup_age_seconds") < HourMs / 1000
             && node.Log.Messages.Any(line => line.Contains($"Saved the backup {Path.GetFileName(Files()[^1])}")));
         return Files()[^1];
-    }
-
-    private sealed class TroubledFolder(string path) : IBackupTarget
-    {
-        private readonly FolderBackupTarget _folder = new(path);
-
-        /// <summary>Writes wait for this, and ignore their token meanwhile.</summary>
-        public TaskCompletionSource? Mount { get; init; }
-
-        public TaskCompletionSource IsWriting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public string? Immutable { get; set; }
-
-        /// <summary>Whether the first file is damaged behind its summary, and can't be deleted.</summary>
-        public bool SpoilsFirst { get; init; }
-
-        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken) => _folder.ListAsync(cancellationToken);
-
-        public async Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken)
-        {
-            IsWriting.TrySetResult();
-            await (Mount?.Task ?? Task.CompletedTask);
-            await _folder.WriteAsync(name, write, cancellationToken);
-            if (!SpoilsFirst || Immutable is not null)
-                return;
-            Immutable = name;
-            byte[] content = await File.ReadAllBytesAsync(Path.Combine(path, name), cancellationToken);
-            content[^100] ^= 1;
-            await File.WriteAllBytesAsync(Path.Combine(path, name), content, cancellationToken);
-        }
-
-        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) =>
-            _folder.OpenReadAsync(name, cancellationToken);
-
-        public Task DeleteAsync(string name, CancellationToken cancellationToken) =>
-            name == Immutable ? throw new UnauthorizedAccessException("It is on hold.") : _folder.DeleteAsync(name, cancellationToken);
     }
 
     private sealed class FullTarget : IBackupTarget

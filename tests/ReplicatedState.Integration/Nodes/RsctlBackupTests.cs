@@ -74,6 +74,8 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         Assert.Equal([newest], (await RunAsync("backup", "list", Folder, "-o", "json").JsonAsync()).Each("file"));
         await File.AppendAllTextAsync(newest, "\n");
         await RunAsync("backup", "verify", Folder).FailsAsync(1, "is damaged");
+        await File.WriteAllTextAsync(Path.Combine(Folder, "unreadable.rsbackup"), "");
+        await RunAsync("backup", "prune", Folder, "--older-than", "30d", "--yes").FailsAsync(1, "unreadable.rsbackup");
     }
 
     [Fact]
