@@ -73,6 +73,15 @@ internal static class SecurityRules
                     $"admin_api.users.{user.Name}.role: '{user.Role}' is no role: use viewer, operator or admin");
         }
 
+        IEnumerable<(string Path, string Key)> keys = section.Users
+            .Select(static user => ($"admin_api.users.{user.Name}.api_key", user.ApiKey))
+            .Prepend(("admin_api.api_key", section.ApiKey));
+        foreach (IGrouping<string, string> same in keys.GroupBy(static each => each.Key, static each => each.Path))
+        {
+            if (same.Key.Length > 0 && same.Count() > 1)
+                report.Warn($"{string.Join(" and ", same)} are equal, so their callers all get the name and the role of the last one");
+        }
+
         if (section.AcceptsTokens && section.JwtAudience.Length == 0)
             report.Refuse("admin_api.jwt_audience is missing: without it, tokens that were issued for other services would count");
         if (section is { JwtAuthority.Length: > 0, JwtKeyFile.Length: > 0 })

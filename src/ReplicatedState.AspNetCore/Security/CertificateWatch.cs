@@ -8,14 +8,20 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
     : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
+    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Notice = TimeSpan.FromDays(30);
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        if (security.Certificates is not { } files)
+            return;
+
+        // Otherwise only the next connection would show that renewed files can't be used, and that may take a day.
+        using ITimer look = time.CreateTimer(state => _ = files.Current, null, LookInterval, LookInterval);
         TimeSpan untilDaily = TimeSpan.Zero;
-        while (security.Certificates is not null && !stoppingToken.IsCancellationRequested)
+        while (!stoppingToken.IsCancellationRequested)
         {
             bool isDaily = untilDaily <= TimeSpan.Zero;
             untilDaily = isDaily ? Interval : untilDaily;

@@ -12,4 +12,7 @@ internal sealed class ConnectionIdentity
     /// Why the certificate doesn't count; null if it does. Requests are refused with it, so that the caller learns the cause.
     /// </summary>
     public string? Problem { get; set; } = "it presents no certificate";
+
+    /// <summary>Whether the handshake agreed on HTTP/2. The TCP transport names no protocol.</summary>
+    public bool IsHttp2 { get; set; }
 }

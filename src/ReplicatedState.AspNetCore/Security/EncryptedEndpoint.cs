@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using ReplicatedState.Client;
 
@@ -47,6 +48,9 @@ internal static class EncryptedEndpoint
             ConnectionDelegate opened = connection =>
             {
                 connection.Features.GetRequiredFeature<ConnectionOpening>().Dispose();
+                if (connection.Features.Get<ConnectionIdentity>() is { } identity
+                    && connection.Features.Get<ITlsApplicationProtocolFeature>() is { } agreed)
+                    identity.IsHttp2 = agreed.ApplicationProtocol.Span.SequenceEqual("h2"u8);
                 return http(connection);
             };
             plain = !isForPeers && security.RequiresTls ? RefuseAsync : opened;
@@ -92,8 +96,12 @@ internal static class EncryptedEndpoint
             connection.Features.Set(identity);
         using ITimer end = After(2 * age, () => connection.Abort(new ConnectionAbortedException("security.connection_max_age")));
 
-        // Callers over HTTP don't renew by themselves. Kestrel closes their connections between two requests.
-        using ITimer? renewal = isForPeers ? null : After(age, () => lifetime?.RequestClose());
+        // Callers over HTTP, and generated gRPC clients, don't renew by themselves. Kestrel lets their calls end before it closes.
+        using ITimer renewal = After(isForPeers ? 1.5 * age : age, () =>
+        {
+            if (!isForPeers || identity.IsHttp2)
+                lifetime?.RequestClose();
+        });
         await (isTls ? encrypted : plain)(connection).ConfigureAwait(false);
 
         ITimer After(TimeSpan time, Action close) => TimeProvider.System.CreateTimer(

@@ -22,6 +22,9 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     private readonly NodeToken _calls;
     private readonly TlsConnector? _tls;
 
+    /// <summary>The host that others find in this node's certificate; null if they look for its name, or none is known.</summary>
+    private readonly string? _dialledHost;
+
     /// <exception cref="InvalidConfigurationException">A certificate file is missing or unusable.</exception>
     public NodeSecurity(NodeConfiguration configuration, LiveOptions live, ILogger<NodeSecurity> logger)
     {
@@ -36,6 +39,10 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         _calls = new NodeToken(secret, options.ClusterId, NodeName, () => OtherSecretsOfCalls(live.Current.AdminApi));
         if (!_options.UsesTls)
             return;
+        string address = configuration.Addresses.AdvertisedPeer;
+        string host = address[..address.LastIndexOf(':')];
+        bool isDialled = (options.OtherNodes > 0 || options.AdvertiseAddr.Length > 0) && Uri.CheckHostName(host) != UriHostNameType.Unknown;
+        _dialledHost = isDialled && !_options.EnableMtls ? host : null;
         Certificates = new CertificateStore(
             new CertificateFiles(_options.CertFile, _options.KeyFile, _options.KeyPassword, _options.CaFile),
             TimeProvider.System,
@@ -143,15 +150,21 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         using var presented = new X509Chain();
         presented.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
 
-        // New connections wait meanwhile. A download changes the verdict only with ca_file and without mutual TLS.
-        TimeSpan download = TimeSpan.FromSeconds(_options.EnableMtls || certificates.Authorities is null ? 0 : 2);
-        string? problem = CertificateCheck.ProblemOf(
-            own.TargetCertificate, presented, certificates.Authorities, isServer: true, host: null, download);
+        // New connections wait meanwhile. A download changes the verdict only without mutual TLS.
+        TimeSpan download = TimeSpan.FromSeconds(_options.EnableMtls ? 0 : 2);
+
+        // Without ca_file, callers may trust an authority that this computer doesn't.
+        string? problem = certificates.Authorities is null
+            ? CertificateCheck.OwnProblemOf(own.TargetCertificate)
+            : CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: true, host: null, download);
         if (_options.EnableMtls)
             problem ??= CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: false, null);
-        // Without ca_file, callers may trust an authority that this computer doesn't.
-        bool counts = certificates.Authorities is not null || own.TargetCertificate.NotAfter < TimeProvider.System.GetLocalNow().DateTime;
-        return problem is not null && counts ? $"Others would refuse this node: {problem}." : null;
+
+        // If the certificate in use lacks the host too, the others reach this node in another way.
+        if (_dialledHost is { } host && Certificates?.Last.Own is { } used
+            && CertificateCheck.HostProblemOf(used.TargetCertificate, host) is null)
+            problem ??= CertificateCheck.HostProblemOf(own.TargetCertificate, host);
+        return problem is null ? null : $"Others would refuse this node: {problem}.";
     }
 
     /// <summary>With mutual TLS, the other nodes accept only a certificate with this node's name.</summary>
@@ -175,7 +188,7 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         120,
         LogLevel.Warning,
         "The changed certificate files can't be used, so the node keeps the certificates from before: {Problem} "
-        + "It tries again at each new connection.")]
+        + "It keeps trying.")]
     private static partial void LogNotReloaded(ILogger logger, string problem);
 
     [LoggerMessage(144, LogLevel.Warning, "The node's certificate has a flaw. {Problem}")]

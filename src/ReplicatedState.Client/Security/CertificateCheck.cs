@@ -30,13 +30,15 @@ internal static class CertificateCheck
     /// <param name="isServer">Whether the other end is the server.</param>
     /// <param name="host">The host name or address for which the certificate must be; null if its names are checked elsewhere.</param>
     /// <param name="downloadTimeout">How long the missing issuers of a server's certificate are downloaded; null for the default.</param>
+    /// <param name="trustsIntermediates">Whether a chain may end at an authority that is no root.</param>
     public static string? ProblemOf(
         X509Certificate2? certificate,
         X509Chain? presented,
         X509Certificate2Collection? authorities,
         bool isServer,
         string? host,
-        TimeSpan? downloadTimeout = null)
+        TimeSpan? downloadTimeout = null,
+        bool trustsIntermediates = false)
     {
         if (certificate is null)
             return "it presents no certificate";
@@ -55,13 +57,21 @@ internal static class CertificateCheck
             chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         }
 
-        string described = Describe(certificate);
-        if (!chain.Build(certificate))
-            return $"{described} {Explain(certificate, chain, authorities is not null, isServer)}";
-        return host is null || certificate.MatchesHostname(host.Trim('[', ']'))
-            ? null
-            : $"{described} is not for '{host}', only for {string.Join(", ", NamesOf(certificate))}";
+        if (!chain.Build(certificate) && !(trustsIntermediates && authorities is not null && LacksOnlyItsRoot(chain, authorities)))
+            return $"{Describe(certificate)} {Explain(certificate, chain, authorities is not null, isServer)}";
+        return host is null ? null : HostProblemOf(certificate, host);
     }
+
+    /// <summary>Why a certificate isn't for a host name or address; null if it is.</summary>
+    public static string? HostProblemOf(X509Certificate2 certificate, string host) => certificate.MatchesHostname(host.Trim('[', ']'))
+        ? null
+        : $"{Describe(certificate)} is not for '{host}', only for {string.Join(", ", NamesOf(certificate))}";
+
+    /// <summary>Why a server's certificate is refused whoever issued it; null if it may be accepted.</summary>
+    public static string? OwnProblemOf(X509Certificate2 certificate) =>
+        (DateProblemOf(certificate) ?? (IsForClientsOnly(certificate) ? UsageProblem(isServer: true) : null)) is { } problem
+            ? $"{Describe(certificate)} {problem}"
+            : null;
 
     /// <summary>The names for which a certificate is: its alternative names, or else its common name.</summary>
     public static IReadOnlyList<string> NamesOf(X509Certificate2 certificate)
@@ -88,24 +98,36 @@ internal static class CertificateCheck
 
     private static string Describe(X509Certificate2 certificate) => $"its certificate '{certificate.Subject}'";
 
+    private static X509ChainStatusFlags FlagsOf(X509Chain chain) =>
+        chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, static (all, status) => all | status.Status);
+
+    /// <summary>Whether the chain leads through one of the authorities, and has no flaw but a missing or unknown root.</summary>
+    private static bool LacksOnlyItsRoot(X509Chain chain, X509Certificate2Collection authorities) =>
+        FlagsOf(chain) is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot
+        && chain.ChainElements.Any(link => authorities.Any(known => known.RawDataMemory.Span.SequenceEqual(link.Certificate.RawData)));
+
+    private static string? DateProblemOf(X509Certificate2 certificate)
+    {
+        DateTime now = TimeProvider.System.GetLocalNow().DateTime;
+        return certificate.NotAfter < now ? $"expired on {Day(certificate.NotAfter)}"
+            : certificate.NotBefore > now ? $"is valid only from {Day(certificate.NotBefore)} on"
+            : null;
+    }
+
+    private static string UsageProblem(bool isServer) => $"may not be used by a {(isServer ? "server" : "client")} (extended key usage)";
+
     private static string Explain(X509Certificate2 certificate, X509Chain chain, bool hasOwnAuthorities, bool isServer)
     {
-        X509ChainStatusFlags flags = chain.ChainStatus.Aggregate(
-            X509ChainStatusFlags.NoError, static (all, status) => all | status.Status);
-        DateTime now = TimeProvider.System.GetLocalNow().DateTime;
-        if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid) && certificate.NotAfter < now)
-            return $"expired on {Day(certificate.NotAfter)}";
-        if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid) && certificate.NotBefore > now)
-            return $"is valid only from {Day(certificate.NotBefore)} on";
+        X509ChainStatusFlags flags = FlagsOf(chain);
         if (flags.HasFlag(X509ChainStatusFlags.NotTimeValid))
-            return "was issued by an authority whose certificate has expired";
+            return DateProblemOf(certificate) ?? "was issued by an authority whose certificate has expired";
         if (flags.HasFlag(X509ChainStatusFlags.PartialChain) && chain.ChainElements.Count > 1)
             return $"has a chain that ends before its root '{chain.ChainElements[^1].Certificate.Issuer}': add that to security.ca_file";
         if ((flags & (X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)) != 0)
             return $"was issued by '{certificate.Issuer}', which "
                 + (hasOwnAuthorities ? "security.ca_file doesn't contain" : "this computer doesn't trust: name it in security.ca_file");
         if (flags.HasFlag(X509ChainStatusFlags.NotValidForUsage))
-            return $"may not be used by a {(isServer ? "server" : "client")} (extended key usage)";
+            return UsageProblem(isServer);
         return $"isn't valid: {string.Join(" ", chain.ChainStatus.Select(static status => status.StatusInformation.Trim()))}";
     }
 

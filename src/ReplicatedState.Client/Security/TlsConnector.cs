@@ -14,6 +14,9 @@ namespace ReplicatedState.Client;
 /// <param name="checksHost">Whether the certificate must be for the host that was dialled.</param>
 internal sealed class TlsConnector(CertificateStore certificates, bool skipVerify, bool checksHost)
 {
+    /// <summary>Whether an authority needn't be a root, as for clients written in Go.</summary>
+    public bool TrustsIntermediates { get; init; }
+
     /// <summary>Creates the connector for a client's options; null without TLS.</summary>
     public static TlsConnector? Of(ReplicatedStateClientOptions options) => options.Security is { UsesTls: true } security
         ? new TlsConnector(
@@ -49,7 +52,8 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
                             names = CertificateCheck.NamesOf(certificate);
                         if (!skipVerify)
                             problem = CertificateCheck.ProblemOf(
-                                certificate, chain, current.Authorities, isServer: true, checksHost ? host : null);
+                                certificate, chain, current.Authorities, isServer: true, checksHost ? host : null,
+                                trustsIntermediates: TrustsIntermediates);
                         return problem is null;
                     },
                 },

@@ -64,6 +64,15 @@ public sealed class ConfigurationSourceTests
             Configured.Environment(("CONSENSUS_" + key, value)).Report.Warnings,
             warning => warning.Contains(sentence, StringComparison.Ordinal));
 
+    [Fact]
+    public void Callers_with_the_same_key_get_a_warning() => Assert.Contains(
+        "admin_api.api_key and admin_api.users.board.api_key are equal, so their callers all get the name and the role of the last one",
+        Configured.Environment(
+            ("CONSENSUS_ADMIN_API__API_KEY", "one-key-for-two-callers"),
+            ("CONSENSUS_ADMIN_API__USERS__board__ROLE", "viewer"),
+            ("CONSENSUS_ADMIN_API__USERS__board__API_KEY", "one-key-for-two-callers")).Report.Warnings,
+        StringComparer.OrdinalIgnoreCase);
+
     [Theory]
     [InlineData("/image", 1)]
     [InlineData("/volume", 0)]

@@ -41,6 +41,22 @@ public sealed class CertificateExpiryTests : IDisposable
     }
 
     [Fact]
+    public async Task Files_that_cannot_be_used_are_reported_without_a_new_connection()
+    {
+        var time = new WatchedClock(DateTimeOffset.UtcNow);
+        using CertificateWatch watch = await StartAsync(SecurityWith(daysValid: 40), time);
+
+        _authority.Issue("node.pem", ["n2"]);
+
+        await Eventually.HoldsAsync("the warning", () =>
+        {
+            time.Advance(TimeSpan.FromSeconds(10));
+            return Task.FromResult(_log.Messages.Any(static line => line.Contains("The changed certificate files can't be used")));
+        }, static () => "");
+        Assert.InRange(time.GetUtcNow() - time.Start, TimeSpan.Zero, TimeSpan.FromHours(23));
+    }
+
+    [Fact]
     public void An_expired_authority_is_not_said_to_lock_the_node_out()
     {
         CertificateExpiry authority = SecurityWith(daysValid: 40).Expiries().Last();
@@ -118,7 +134,8 @@ public sealed class CertificateExpiryTests : IDisposable
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             ITimer timer = base.CreateTimer(callback, state, dueTime, period);
-            Interlocked.Increment(ref _timers);
+            if (period == Timeout.InfiniteTimeSpan)
+                Interlocked.Increment(ref _timers);
             return timer;
         }
 

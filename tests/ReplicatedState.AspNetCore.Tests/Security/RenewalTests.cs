@@ -1,0 +1,110 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.AspNetCore.Security;
+using ReplicatedState.Client;
+using ReplicatedState.Integration;
+
+namespace ReplicatedState.AspNetCore.Tests.Security;
+
+/// <summary>Renewed certificates and connections with TLS alone.</summary>
+public sealed class RenewalTests : IDisposable
+{
+    private readonly TestAuthority _authority = new();
+    private readonly RecordedWarnings _log = new();
+
+    [Theory]
+    [InlineData("n1.example.com", "other.example.com", true, false, "is not for 'n1.example.com', only for other.example.com")]
+    [InlineData("n1.example.com", "other.example.com", false, false, "is not for 'n1.example.com'")]
+    [InlineData("n1.example.com", "n1.example.com", false, true, "may not be used by a server")]
+    [InlineData("n1.example.com", "*.example.com", true, false, null)]
+    [InlineData("proxy.example.com", "other.example.com", true, false, null)]
+    public async Task A_node_keeps_its_certificate_if_those_who_dial_it_would_refuse_the_next(
+        string before, string after, bool hasCaFile, bool isForClientsOnly, string? refusal)
+    {
+        var options = new ConsensusOptions { NodeId = "n1", AdvertiseAddr = "n1.example.com" };
+        (options.Security.EnableTls, options.Security.CaFile) = (true, hasCaFile ? _authority.CaFile : "");
+        options.Security.CertFile = _authority.Issue("node.pem", [before]);
+        CertificateStore store = new NodeSecurity(
+            new NodeConfiguration(options, NodeAddresses.Of(options), []),
+            new LiveOptions(new ConfigurationManager(), []),
+            _log.CreateLogger<NodeSecurity>()).Certificates!;
+        CertificateSet first = store.Last;
+
+        _authority.Issue("node.pem", [after], isForClientsOnly: isForClientsOnly);
+        await Eventually.HoldsAsync("a look", () => Task.FromResult(store.Current != first || !_log.Messages.IsEmpty), static () => "");
+
+        Assert.Equal(refusal is not null, store.Last == first);
+        Assert.All(_log.Messages, message => Assert.Contains(refusal!, message));
+    }
+
+    [Fact]
+    public async Task A_gRPC_client_that_never_renews_its_connection_is_asked_to()
+    {
+        const byte GoAway = 7;
+        string file = _authority.Issue("n1.pem", ["n1"]);
+        await using SecureCluster cluster = await SecureCluster.StartAsync(1, (_, node) =>
+            (node.Security.EnableTls, node.Security.CertFile, node.Security.ConnectionMaxAge) = (true, file, TimeSpan.FromSeconds(6)));
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPEndPoint.Parse(cluster.PeerAddress(0)));
+        await using var stream = new SslStream(new NetworkStream(socket));
+        X509ChainPolicy trust = CertificateCheck.WithoutSearch();
+        trust.CustomTrustStore.ImportFromPemFile(_authority.CaFile);
+        await stream.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+        {
+            TargetHost = "n1",
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            CertificateChainPolicy = trust,
+        });
+        await stream.WriteAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\u0004\0\0\0\0\0"u8.ToArray());
+
+        byte[] header = new byte[9];
+        byte[] payload;
+        do
+        {
+            await stream.ReadExactlyAsync(header);
+            await stream.ReadExactlyAsync(payload = new byte[(header[1] << 8) | header[2]]);
+            if (header is [_, _, _, 6, 0, ..])
+                await stream.WriteAsync((byte[])[0, 0, 8, 6, 1, 0, 0, 0, 0, .. payload]); // the answer to a ping
+        }
+        while (header[3] != GoAway);
+
+        Assert.Equal([0, 0, 0, 0], payload[4..8]); // NO_ERROR
+    }
+
+    [Fact]
+    public void An_intermediate_authority_is_trusted_only_on_request_and_only_for_what_it_signed()
+    {
+        using TestAuthority intermediate = new("Cluster", _authority), forger = new("Cluster", _authority);
+        using TestAuthority sibling = new("Other", _authority);
+
+        Assert.Null(ProblemOf(intermediate, trustsIntermediates: true));
+        Assert.Null(ProblemOf(intermediate, trustsIntermediates: true, alsoPresented: _authority));
+        Assert.Contains("ends before its root", ProblemOf(intermediate, trustsIntermediates: false));
+        Assert.Contains("expired on", ProblemOf(intermediate, trustsIntermediates: true, daysValid: -1));
+        Assert.NotNull(ProblemOf(forger, trustsIntermediates: true));
+        Assert.NotNull(ProblemOf(forger, trustsIntermediates: true, alsoPresented: forger));
+        Assert.NotNull(ProblemOf(sibling, trustsIntermediates: true, alsoPresented: sibling));
+
+        string? ProblemOf(TestAuthority issuer, bool trustsIntermediates, TestAuthority? alsoPresented = null, int daysValid = 90)
+        {
+            using var server = X509Certificate2.CreateFromPem(File.ReadAllText(issuer.Issue("server.pem", ["api"], daysValid)));
+            using var presented = new X509Chain();
+            if (alsoPresented is not null)
+                presented.ChainPolicy.ExtraStore.ImportFromPemFile(alsoPresented.CaFile);
+            var trusted = new X509Certificate2Collection();
+            trusted.ImportFromPemFile(intermediate.CaFile);
+            return CertificateCheck.ProblemOf(server, presented, trusted, isServer: true, "api", trustsIntermediates: trustsIntermediates);
+        }
+    }
+
+    public void Dispose()
+    {
+        _authority.Dispose();
+        _log.Dispose();
+    }
+}
