@@ -175,7 +175,8 @@ internal sealed class ProviderClient : IDisposable
             if (context.InitialRequestMessage.RequestUri!.Scheme == Uri.UriSchemeHttp)
                 return stream;
             CertificateStore certificates = await ReadCertificatesAsync(cancellation).ConfigureAwait(false);
-            var tls = new TlsConnector(certificates, skipVerify: false, checksHost: true);
+            // A pod gets only its cluster's authority, which a company's root may have signed.
+            var tls = new TlsConnector(certificates, skipVerify: false, checksHost: true) { TrustsIntermediates = true };
             string host = context.DnsEndPoint.Host;
             return (await tls.EncryptAsync(stream, host, isHttp2: false, cancellation).ConfigureAwait(false)).Connection;
         }

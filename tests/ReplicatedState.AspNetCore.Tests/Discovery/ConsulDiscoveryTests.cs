@@ -79,6 +79,34 @@ public sealed class ConsulDiscoveryTests
     }
 
     [Fact]
+    public async Task A_registration_stays_at_its_agent_when_a_look_up_moves_on()
+    {
+        await using FakeConsul own = new(), other = new();
+        await Task.WhenAll(own.StartAsync(), other.StartAsync());
+        using var provider = new ConsulDiscovery(new DiscoverySection { Endpoints = { own.Url, other.Url }, Token = FakeConsul.Token });
+        await provider.RegisterAsync("n1", "n1:1", default);
+        own.ValidToken = "for a moment another";
+        await Assert.ThrowsAsync<HttpRequestException>(() => provider.FindAsync(default));
+        own.ValidToken = FakeConsul.Token;
+
+        await provider.RegisterAsync("n1", "n1:1", default);
+        await provider.DeregisterAsync("n1", default);
+
+        Assert.Equal((0, 0), (own.Services, other.Services));
+    }
+
+    [Fact]
+    public async Task The_nodes_of_a_dead_agent_are_not_listed()
+    {
+        await using var consul = new FakeConsul { IsAgentAlive = false };
+        await consul.StartAsync();
+        using var provider = new ConsulDiscovery(new DiscoverySection { Endpoints = { consul.Url }, Token = FakeConsul.Token });
+        await provider.RegisterAsync("n1", "n1:1", default);
+
+        Assert.Empty(await provider.FindAsync(default));
+    }
+
+    [Fact]
     public async Task A_blocking_query_reports_a_node_whose_check_has_expired()
     {
         await using var consul = new FakeConsul();

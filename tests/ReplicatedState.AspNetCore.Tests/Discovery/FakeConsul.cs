@@ -14,7 +14,7 @@ namespace ReplicatedState.AspNetCore.Tests.Discovery;
 /// <list type="bullet">
 /// <item>Agent, services: register (replaces by ID; a check is critical unless its Status says otherwise), deregister.</item>
 /// <item>Agent, checks: pass, with the ID <c>service:{id}</c>; 404 for an unknown one. A check is critical after its TTL.</item>
-/// <item>Health: the instances of a service, with <c>passing</c>.</item>
+/// <item>Health: the instances of a service, with their own checks and those of the agent.</item>
 /// <item>Blocking queries: <c>index</c>, <c>wait</c>, and <c>X-Consul-Index</c>, which may go backwards.</item>
 /// <item>ACLs: a service keeps the token of its registration, and only a valid one changes the catalog.</item>
 /// <item>403 for an unknown <c>X-Consul-Token</c>; 400 for <c>ns</c>, as without Consul Enterprise.</item>
@@ -59,6 +59,8 @@ internal sealed class FakeConsul : IAsyncDisposable
 
     public string ValidToken { get; set; } = Token;
 
+    public bool IsAgentAlive { get; set; } = true;
+
     public int Services => _services.Count;
 
     public Task StartAsync() => _app.StartAsync();
@@ -93,16 +95,21 @@ internal sealed class FakeConsul : IAsyncDisposable
         }
     }
 
-    private async Task<IResult> ListAsync(HttpContext context, string name, bool? passing, long? index, string? wait)
+    private async Task<IResult> ListAsync(HttpContext context, string name, long? index, string? wait)
     {
         DateTime until = DateTime.UtcNow + Duration.Parse(wait ?? "5m");
         while (Index() == index && DateTime.UtcNow < until)
             await Task.Delay(50, context.RequestAborted);
         context.Response.Headers["X-Consul-Index"] = $"{Index()}";
-        IEnumerable<JsonNode> found = Instances(passing == true).Where(service => (string?)service["Name"] == name);
+        IEnumerable<JsonNode> found = Instances(passing: false).Where(service => (string?)service["Name"] == name);
         return Results.Json(found.Select(one => JsonNode.Parse($$"""
             {
               "Node": { "Node": "agent", "Address": "127.0.0.1" },
+              "Checks": [
+                { "CheckID": "serfHealth", "ServiceID": "", "Status": "{{(IsAgentAlive ? "passing" : "critical")}}" },
+                { "CheckID": "service:{{one["ID"]}}", "ServiceID": "{{one["ID"]}}",
+                  "Status": "{{(Instances(passing: true).Contains(one) ? "passing" : "critical")}}" }
+              ],
               "Service": { "ID": "{{one["ID"]}}", "Service": "{{name}}", "Address": "{{one["Address"]}}", "Port": {{one["Port"]}} }
             }
             """)));

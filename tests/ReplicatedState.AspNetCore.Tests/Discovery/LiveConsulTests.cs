@@ -47,6 +47,24 @@ public sealed class LiveConsulTests : IDisposable
         await ListsAsync(0, consul);
     }
 
+    [SkippableFact]
+    public async Task A_failing_check_of_the_computer_hides_no_node_and_one_of_the_node_does()
+    {
+        await using ChildProcess consul = Start();
+        await PrepareAsync(consul);
+        using var provider = new ConsulDiscovery(Options);
+        await AdministerAsync(HttpMethod.Put, "agent/check/register", new JsonObject { ["Name"] = "disk", ["TTL"] = "1h" });
+        await provider.RegisterAsync("n1", "n1:1", default);
+        await Eventually.HoldsAsync(
+            "the computer's check",
+            async () => (await AdministerAsync(HttpMethod.Get, "health/state/critical")).AsArray().Count == 1,
+            () => consul.Output);
+
+        await Eventually.HoldsAsync("the node", async () => await provider.FindAsync(default) is ["n1:1"], () => consul.Output);
+        await AdministerAsync(HttpMethod.Put, "agent/check/fail/service:replicatedstate-n1-n1-1");
+        await Eventually.HoldsAsync("no node", async () => await provider.FindAsync(default) is [], () => consul.Output);
+    }
+
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     private ChildProcess Start()
