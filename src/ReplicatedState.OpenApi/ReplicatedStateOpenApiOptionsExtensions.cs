@@ -31,7 +31,7 @@ public static class ReplicatedStateOpenApiOptionsExtensions
                     context.ApplicationServices.GetRequiredService<EndpointDataSource>().Endpoints,
                     [.. context.ApplicationServices.GetServices<MachineRegistration>()],
                     node.PrefixFor(prefix),
-                    node.Current.AdminApi.EnableAuth,
+                    node.First.AdminApi.EnableAuth,
                     [.. document.Components?.Schemas?.Keys ?? []]));
             return Task.CompletedTask;
         });

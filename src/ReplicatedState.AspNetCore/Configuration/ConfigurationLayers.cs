@@ -16,7 +16,8 @@ internal static class ConfigurationLayers
     /// <summary>The origin of the variables <c>Consensus__…</c>, which the host reads.</summary>
     public const string HostVariables = "the host's environment variables";
 
-    private static readonly string[] Roots = ["consensus", "extensions:consensus"];
+    /// <summary>The sections that may hold the keys.</summary>
+    public static readonly string[] Roots = ["consensus", "extensions:consensus"];
 
     /// <summary>Returns the values of each source. Later lists take precedence over earlier ones.</summary>
     public static IReadOnlyList<IReadOnlyList<ConfiguredValue>> Read(IConfiguration configuration)

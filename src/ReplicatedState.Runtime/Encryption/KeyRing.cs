@@ -82,8 +82,7 @@ internal sealed class KeyRing(IDisk disk, string path, RaftId node, EncryptionKe
         lock (_gate)
         {
             EncryptionKey key = EncryptionKey.Draw(entropy);
-            _keys = _keys.SetItem(key.Id, key);
-            Write(newMaster ?? _master, Stage);
+            Write(newMaster ?? _master, Stage, _keys.SetItem(key.Id, key));
             return _current = key;
         }
     }
@@ -92,19 +91,19 @@ internal sealed class KeyRing(IDisk disk, string path, RaftId node, EncryptionKe
     public void Reach(EncryptionStage stage)
     {
         lock (_gate)
-            Write(_master, stage);
+            Write(_master, stage, _keys);
     }
 
     /// <summary>Binds the data keys, and so all records, to one member of one cluster: no other directory has its id.</summary>
     private static byte[] ContextOf(RaftId node) => Encoding.ASCII.GetBytes($"keys {node}");
 
-    private void Write(EncryptionKey under, EncryptionStage stage)
+    private void Write(EncryptionKey under, EncryptionStage stage, ImmutableSortedDictionary<ulong, EncryptionKey> keys)
     {
         using var cipher = new Cipher(under);
-        byte[] plain = [(byte)stage, .. _keys.Values.SelectMany(static key => key.Bytes.ToArray())];
+        byte[] plain = [(byte)stage, .. keys.Values.SelectMany(static key => key.Bytes.ToArray())];
         Span<byte> bytes = [.. Magic, .. cipher.Encrypt(plain, ContextOf(node), entropy), 0, 0, 0, 0];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes[^sizeof(uint)..], Crc32C.Of(bytes[..^sizeof(uint)]));
         disk.Replace(path, bytes);
-        (_master, Stage) = (under, stage);
+        (_master, Stage, _keys) = (under, stage, keys);
     }
 }

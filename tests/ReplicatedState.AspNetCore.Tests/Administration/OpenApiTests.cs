@@ -130,6 +130,7 @@ public sealed class OpenApiTests
             1,
             static (_, o) => (o.AdminApi.EnableAuth, o.AdminApi.ApiKey, o.AdminApi.PathPrefix) = (true, "the administrator's", "/raft"),
             site: new(static services => services.AddOpenApi(static api => api.AddReplicatedState()), static app => app.MapOpenApi()));
+        cluster.ServiceOf<AspNetCore.Configuration.LiveOptions>(0).Replace(new ConsensusOptions()); // both keys need a restart
         using var http = new HttpClient();
         JsonNode document = JsonNode.Parse(await http.GetStringAsync(cluster.Http(0, "/openapi/v1.json", "http")))!;
 

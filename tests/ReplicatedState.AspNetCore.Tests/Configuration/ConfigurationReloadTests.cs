@@ -65,11 +65,13 @@ public sealed class ConfigurationReloadTests : IDisposable
         await host.StopAsync();
     }
 
-    [Fact]
-    public async Task A_missing_appsettings_file_does_not_reset_the_keys_that_it_had()
+    [Theory]
+    [InlineData("""{ "Consensus": { "Raft": { "TrailingLogs": 7 } } }""")]
+    [InlineData("""{ "Extensions": { "Consensus": { "Raft": { "TrailingLogs": 7 } } } }""")]
+    public async Task A_missing_appsettings_file_does_not_reset_the_keys_that_it_had(string content)
     {
         string file = Path.Combine(_root, "appsettings.json");
-        await File.WriteAllTextAsync(file, """{ "Consensus": { "Raft": { "TrailingLogs": 7 } } }""");
+        await File.WriteAllTextAsync(file, content);
         Write("");
         using IHost host = BuildHost();
         await host.StartAsync();
@@ -131,6 +133,25 @@ public sealed class ConfigurationReloadTests : IDisposable
 
         EncryptionKey next = WriteKey(file, 2);
         WriteKey("old.key", 1);
+
+        await LoggedAsync($"are encrypted with the key {next}");
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task A_key_that_could_not_be_stored_changes_once_it_can()
+    {
+        WriteKey("first.key", 1);
+        EncryptionKey next = WriteKey("second.key", 2);
+        WriteSecurity("encryption_key: 'file:first.key'");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+        string keys = Directory.GetFiles(_root, "keys", SearchOption.AllDirectories).Single();
+        DirectoryInfo obstacle = Directory.CreateDirectory(keys + ".new");
+        WriteSecurity("encryption_key: 'file:second.key', previous_encryption_key: 'file:first.key'");
+        await LoggedAsync("security.encryption_key can't be changed");
+
+        obstacle.Delete();
 
         await LoggedAsync($"are encrypted with the key {next}");
         await host.StopAsync();

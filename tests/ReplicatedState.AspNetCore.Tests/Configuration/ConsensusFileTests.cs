@@ -89,6 +89,24 @@ public sealed class ConsensusFileTests : IDisposable
     }
 
     [Theory]
+    [InlineData("consensus: [", false)]
+    [InlineData("consensus: { cluster_id: later }", true)]
+    public void An_optional_file_that_is_deleted_blocks_reloads_only_if_it_gave_values(string content, bool blocks)
+    {
+        (ConsensusFileProvider provider, _) = Provided("later.yaml", optional: true);
+        Write("later.yaml", content);
+        provider.Look();
+        provider.Look();
+        Assert.Equal(blocks, provider.Trouble is null);
+
+        File.Delete(Path.Combine(_root, "later.yaml"));
+        provider.Look();
+        provider.Look();
+
+        Assert.Equal(blocks, provider.Trouble is not null);
+    }
+
+    [Theory]
     [InlineData("security:\n    cluster_token: #Xk3abcdefghijklmn\n", "security.cluster_token isn't set", "node.yaml, line 3")]
     [InlineData("admin_api.api_key:  #Xk3abcdefghijklmn\r\n  node_id: n1\r\n", "admin_api.api_key isn't set", "node.yaml, line 2")]
     public void A_secret_that_YAML_reads_as_a_comment_gets_a_warning(string keys, string sentence, string place)

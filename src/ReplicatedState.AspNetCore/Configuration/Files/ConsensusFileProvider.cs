@@ -86,6 +86,14 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
             return IsNews(unreadable.Message);
         }
 
+        // An optional file that never gave a value is gone, and its mistake with it.
+        if (content is null && _trouble is not null && source.Optional && !_hadValues)
+        {
+            _isChanging = false;
+            Use(null);
+            return true;
+        }
+
         if (AreSame(content, _used))
         {
             _isChanging = false;

@@ -56,8 +56,7 @@ internal sealed partial class ConfigurationReload(
             {
                 if (FindTrouble() is { } invalid)
                     throw new InvalidConfigurationException(invalid);
-                NodeConfiguration changed = Read();
-                node.Adjust(NodeFactory.OptionsOf(changed));
+                NodeConfiguration changed = Adjust();
                 options.Replace(changed.Options);
                 Report(changed.Options);
                 foreach (string warning in changed.Warnings.Except((_seen ?? started).Warnings))
@@ -75,14 +74,18 @@ internal sealed partial class ConfigurationReload(
         }
     }
 
-    /// <summary>A file that the configuration names may arrive after it, and nothing announces that. So a refusal is retried.</summary>
-    private NodeConfiguration Read()
+    /// <summary>
+    /// A refusal is retried, because nothing announces its end: a file that the configuration names may arrive after it, and a full disk
+    /// may get space for a new key.
+    /// </summary>
+    private NodeConfiguration Adjust()
     {
         try
         {
             NodeConfiguration changed = source.Read();
             if (started.Keys.Current is not null)
                 EncryptionRules.RefuseChange(_seen ?? started, changed);
+            node.Adjust(NodeFactory.OptionsOf(changed));
             return changed;
         }
         catch (InvalidConfigurationException) when (!_isRetryDue)
@@ -128,7 +131,7 @@ internal sealed partial class ConfigurationReload(
         IEnumerable<string> others = keys
             .Where(key => !IsLive(key) && key.Show(started.Options) != key.Show(changed))
             .Select(static key => key.Path);
-        if (PeersOf(changed) != PeersOf(seen))
+        if (PeersOf(changed) != PeersOf(seen) && PeersOf(changed) != PeersOf(started.Options))
             others = others.Append("peers");
         string restart = string.Join(", ", others);
         if (restart.Length > 0)
@@ -143,7 +146,8 @@ internal sealed partial class ConfigurationReload(
     private IEnumerable<T> Providers<T>() => (configuration as IConfigurationRoot)?.Providers.OfType<T>() ?? [];
 
     private void NoteFiles() => _files =
-        [.. Providers<FileConfigurationProvider>().Where(static file => file.GetChildKeys([], ConsensusConfigurationReader.Section).Any())];
+        [.. Providers<FileConfigurationProvider>()
+            .Where(static file => ConfigurationLayers.Roots.Any(root => file.GetChildKeys([], root).Any()))];
 
     /// <summary>Why a file isn't used as it is now; null if all are. .NET forgets all keys of a file that is missing or invalid.</summary>
     private string? FindTrouble() => Providers<ConsensusFileProvider>().Select(static file => file.Trouble)

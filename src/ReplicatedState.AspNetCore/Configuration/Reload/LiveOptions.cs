@@ -17,7 +17,11 @@ internal sealed class LiveOptions
         ConsensusConfigurationReader.Read(configuration, _current, new ConfigurationReport());
         foreach (Action<ConsensusOptions> configure in code)
             configure(_current);
+        First = _current;
     }
+
+    /// <summary>The options before any change, for keys that need a restart.</summary>
+    public ConsensusOptions First { get; }
 
     public ConsensusOptions Current => Volatile.Read(ref _current);
 
@@ -32,7 +36,7 @@ internal sealed class LiveOptions
 
     /// <summary>The path before the routes: the one that the application passes, unless that is the default.</summary>
     public string PrefixFor(string passed) =>
-        passed == AdminApiSection.DefaultPrefix && ConsensusOptionsValidator.IsPath(Current.AdminApi.PathPrefix)
-            ? $"/{Current.AdminApi.PathPrefix.Trim('/')}"
+        passed == AdminApiSection.DefaultPrefix && ConsensusOptionsValidator.IsPath(First.AdminApi.PathPrefix)
+            ? $"/{First.AdminApi.PathPrefix.Trim('/')}"
             : passed;
 }
