@@ -34,13 +34,21 @@ internal static class UpgradeCommand
     {
         NodeView chosen = await call.Cluster.ChooseAsync();
         NodeClient node = chosen.Client;
-        Step[] steps = [.. Plan(await node.GetAsync("upgrade", call.Cluster.Timeout), call.Get(Group), call.Get(Version), call.Get(Level))];
+        JsonObject report = await node.GetAsync("upgrade", call.Cluster.Timeout);
+        Step[] steps = [.. Plan(report, call.Get(Group), call.Get(Version), call.Get(Level))];
+
+        // The cluster would refuse it only after the steps before it, which can't be undone.
+        if (steps.Skip(1).FirstOrDefault(step => step.Number > step.Reachable) is { } lacking)
+            throw new ToolException(ExitCode.Failed, $"Nothing was changed: not all members have {lacking}.");
         if (steps.Length == 0 && !chosen.FollowsRecords)
             throw new ToolException(ExitCode.Unavailable, "Nothing was changed. Without a quorum, it is unknown what the members have.");
         if (steps.Length > 0 && !call.Get(Yes))
             throw new ToolException(
                 ExitCode.NotConfirmed,
                 $"Nothing was changed. Activating {string.Join<Step>(" and ", steps)} can't be undone: run the command again with --yes.");
+        bool isAll = (call.Get(Group), call.Get(Version), call.Get(Level)) is (null, null, null);
+        if (call.Get(Yes) && isAll && steps is not [{ Group: null }, ..])
+            await JoinLevelAsync(call, chosen, report["behavior_level"]!.Number("in_effect"));
         var activated = new JsonArray();
         foreach (Step step in steps)
         {
@@ -60,6 +68,15 @@ internal static class UpgradeCommand
         return ExitCode.Done;
     }
 
+    /// <summary>The level in effect is that of the system group. Waits for the groups that have yet to follow it.</summary>
+    private static async Task JoinLevelAsync(Invocation call, NodeView chosen, long level)
+    {
+        if (level > 1 && chosen.Groups.Skip(1).Any(group => group.Number("behavior_level") < level))
+            await Progress.WhileAsync(
+                $"Activating behaviour level {level}",
+                chosen.Client.ChangeAsync("upgrade/level", call.Cluster.Timeout, new JsonObject { ["level"] = level }));
+    }
+
     private static IEnumerable<Step> Plan(JsonObject report, string? named, int? version, int? level)
     {
         JsonObject machines = report["machines"]!.AsObject();
@@ -74,7 +91,8 @@ internal static class UpgradeCommand
             if (!isAll && (group is null || named is null ? wanted is null : group != named))
                 continue;
             long inEffect = versions.Number("in_effect");
-            var step = new Step(group, wanted ?? Math.Max(inEffect, versions.Number("available")));
+            long reachable = Math.Max(inEffect, versions.Number("available"));
+            var step = new Step(group, wanted ?? reachable) { Reachable = reachable };
             if (step.Number < inEffect)
                 throw new ToolException(ExitCode.Failed, $"There is no way back to {step}: {inEffect} is in effect.");
             // A number that was named is always sent, so that the command joins an activation which some groups have yet to follow.
@@ -97,6 +115,9 @@ internal static class UpgradeCommand
 
     private sealed record Step(string? Group, long Number)
     {
+        /// <summary>The highest number that all members have.</summary>
+        public long Reachable { get; init; }
+
         public string Kind => Group is null ? "level" : "version";
 
         public override string ToString() => Group is null ? $"behaviour level {Number}" : $"version {Number} of '{Group}'";

@@ -37,8 +37,11 @@ internal static class ForceNewCluster
             using ForcedRecovery recovery = ForcedRecovery.Open(
                 LocalDisk.ForThisSystem(), path, directory => LogStores.OpenExisting(directory, storeType), call.Keys);
             printer.Print(PlanReport.ToJson(recovery.Plan), to => PlanReport.Write(recovery.Plan, to));
+            bool isPossible = recovery.Plan.IsUnfinished || acceptEmpty || !recovery.Plan.Groups.Any(static group => group.IsEmpty);
+            if (dryRun && !isPossible)
+                Console.Error.WriteLine("A group would start empty, so the recovery needs --accept-empty-groups.");
             if (dryRun)
-                return ExitCode.Done;
+                return isPossible ? ExitCode.Done : ExitCode.Failed;
             if (!confirmed)
             {
                 Console.Error.WriteLine(
@@ -46,7 +49,7 @@ internal static class ForceNewCluster
                 return ExitCode.NotConfirmed;
             }
 
-            begun = recovery.Plan.IsUnfinished || acceptEmpty || !recovery.Plan.Groups.Any(static group => group.IsEmpty);
+            begun = isPossible;
             recovery.Carry(acceptEmpty);
             (printer.IsJson ? Console.Error : Console.Out).WriteLine(
                 $"Done. Start '{recovery.Plan.Node}'; then empty the other members' data directories and add them as new nodes.");

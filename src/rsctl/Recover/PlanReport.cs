@@ -15,6 +15,7 @@ internal static class PlanReport
         ["cluster"] = plan.Cluster,
         ["epoch"] = plan.Epoch,
         ["new_epoch"] = plan.NewEpoch,
+        ["unfinished"] = plan.IsUnfinished,
         ["removed"] = new JsonArray([.. plan.Left.Select(static name => (JsonNode)name)]),
         ["groups"] = new JsonArray([.. plan.Groups.Select(static group => new JsonObject
         {
@@ -23,6 +24,7 @@ internal static class PlanReport
             ["last_log_index"] = group.Last.Index,
             ["snapshot_index"] = group.Snapshot,
             ["commit_index"] = group.Commit,
+            ["empty"] = group.IsEmpty,
             ["damage"] = group.Damage,
         })]),
     };

@@ -35,6 +35,18 @@ public sealed class RsctlOutdatedNodeTests
         Assert.Equal(exitCode, (await RunAsync([node], "upgrade", "activate", "--yes")).ExitCode);
     }
 
+    [Theory]
+    [InlineData(4, 1)]
+    [InlineData(5, 0)]
+    public async Task A_repeated_activation_waits_for_a_group_that_lacks_the_level(int level, int requests)
+    {
+        await using StandInNode node = await StartAsync("n1", machine: $$""", { "name": "kv", "behavior_level": {{level}} }""");
+
+        await RunAsync([node], "upgrade", "activate", "--yes").SucceedsAsync();
+
+        Assert.Equal(Enumerable.Repeat("upgrade/level", requests), node.Asked);
+    }
+
     [Fact]
     public async Task A_command_for_one_node_goes_to_the_member_and_not_to_the_node_that_it_replaced()
     {
