@@ -6,6 +6,7 @@ using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Testing;
+using static ReplicatedState.Runtime.Tests.Distrust.StandoffSteps;
 
 namespace ReplicatedState.Runtime.Tests.Distrust;
 
@@ -325,55 +326,4 @@ public sealed class StandoffTests : IDisposable
 
         cluster.RunUntil(() => cluster.Leader.Group()!.Peers.All(static peer => peer.Distrust is null), withinMs: 2_000);
     }
-
-    private static TestNode KillThird(TestCluster cluster, TestNode diverging)
-    {
-        TestNode third = cluster.Nodes.Single(node => node != diverging && !node.Leads());
-        third.Kill();
-        cluster.RunFor(2_000);
-        return third;
-    }
-
-    private static void Diverge(TestCluster cluster)
-    {
-        DivergingTally.Divergence = 1;
-        cluster.Leader.Command(Tally.Add("a", 1));
-        cluster.RunFor(50);
-        DivergingTally.Divergence = 0;
-    }
-
-    private static void DoubtStates(TestCluster cluster, TestNode diverging)
-    {
-        DivergingTally.HiddenDivergence = 1;
-        Add(cluster, 1);
-        DivergingTally.HiddenDivergence = 0;
-        cluster.Leader.Carry(GroupOperationKind.CompareStates);
-        cluster.RunUntil(() => cluster.Leader.Group()!.Quarantine is not null && diverging.Group()!.Quarantine is not null);
-    }
-
-    private static void Add(TestCluster cluster, int times)
-    {
-        for (int i = 0; i < times; i++)
-            cluster.Leader.Command(Tally.Add("a", 1));
-        cluster.RunFor(200);
-    }
-
-    /// <summary>The operator's steps for the node whose state is kept.</summary>
-    private static void Keep(TestNode node)
-    {
-        string file = $"/data/distrust/group-{node.Group()!.Group.Value}.json";
-        node.Kill();
-        node.Disk.Delete(file);
-        node.Start();
-    }
-
-    private static void AssertEnds(TestCluster cluster)
-    {
-        cluster.RunFor(1_000);
-        cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group() is { Quarantine: null }) && cluster.IsSettled);
-        cluster.AssertReplicasBecomeEqual();
-    }
-
-    private static bool NamesNoMajority(TestNode node) =>
-        node.Group()?.Quarantine?.Contains("no majority", StringComparison.Ordinal) == true;
 }

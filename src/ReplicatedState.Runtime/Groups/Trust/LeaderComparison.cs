@@ -180,14 +180,17 @@ internal sealed class LeaderComparison(
         foreach (Judgement judgement in _judgements)
             ActOn(judgement, hash, members, nowMs);
         if (hash == HashKind.State && _noMajority.At.Index == 0 && IsStateUndecided(members))
-            orders.RepeatIfMissed(members, nowMs);
+            orders.RepeatIfMissed(members, states, nowMs);
         return true;
     }
 
-    /// <summary>A member's doubt may stem from an earlier leader.</summary>
+    /// <summary>A member's doubt may stem from an earlier leader. One that has restarted lacks the hash to check its verdict.</summary>
     private bool IsStateUndecided(Configuration members) => trust is { Standing: ReplicaStanding.Doubted, DoubtOf: HashKind.State }
-        || _judgements.Exists(static judgement => judgement.Kind == JudgementKind.Undecided)
+        || (_judgements.Count > 0 && _judgements.Exists(IsUndecided))
         || members.Members().Any(_doubtsItsState);
+
+    private bool IsUndecided(Judgement judgement) =>
+        judgement.Kind == JudgementKind.Undecided || (reports.IsTrusted(judgement.Member) && reports.Of(judgement.Member).State.Index == 0);
 
     private void ActOn(in Judgement judgement, HashKind hash, Configuration members, long nowMs)
     {
@@ -235,6 +238,9 @@ internal sealed class LeaderComparison(
     /// </summary>
     private bool TryEndWithoutMajority(Configuration members, long nowMs)
     {
+        if (_noMajority.At.Index == 0 && trust.Standing == ReplicaStanding.Doubted && !witnesses.IsAnyLeft(reports, nowMs)
+            && !ComparisonOf(trust.DoubtOf).HasMajority(members, trust.DoubtAt, _isTrusted))
+            _noMajority = new Verdict(group.Id, 0, VerdictKind.NoMajority, trust.DoubtOf, new HashCheckpoint(trust.DoubtAt, default));
         if (_noMajority.At.Index == 0)
             return true;
         bool haveAllStopped = true;

@@ -88,10 +88,10 @@ internal sealed class ReplicaTrust(
     public void OnVerdict(RaftId from, in Verdict verdict)
     {
         CoreStatus status = core.Status;
-        // A verdict on a state that a snapshot has replaced since is void.
+        // A verdict on a state that a snapshot has replaced since is void. A lack of a majority concerns the whole group.
         if (status.Leader != from
             || status.HardState.Term != verdict.Term
-            || (verdict.At.Index <= _replacedAt && verdict.Kind != VerdictKind.Equal))
+            || (verdict.At.Index <= _replacedAt && verdict.Kind is not (VerdictKind.Equal or VerdictKind.NoMajority)))
             return;
         switch (verdict.Kind)
         {

@@ -22,20 +22,20 @@ internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReport
     public void OnLeaderChanged() => _repetitions = 0;
 
     /// <summary>
-    /// Orders another hash if a voter, or a learner in doubt, is up and hasn't reported the last one: it may have begun behind that index.
+    /// Orders another hash if a voter, or a suspect learner, is up and hasn't reported the last one: it may have begun behind that index.
     /// The pauses double, because it may only be slow, and has to hash for every order.
     /// </summary>
-    public void RepeatIfMissed(Configuration members, long nowMs)
+    public void RepeatIfMissed(Configuration members, HashComparison states, long nowMs)
     {
-        if (nowMs - _orderedAtMs <= firstPauseMs << Math.Min(_repetitions, 10) || !IsMissed(members, nowMs))
+        if (nowMs - _orderedAtMs <= firstPauseMs << Math.Min(_repetitions, 10) || !IsMissed(members, states, nowMs))
             return;
         _repetitions++;
         Propose();
     }
 
-    private bool IsMissed(Configuration members, long nowMs) => own.State.Index == 0 || members.Members().Any(
+    private bool IsMissed(Configuration members, HashComparison states, long nowMs) => own.State.Index == 0 || members.Members().Any(
         member => member != core.Status.Leader
-            && (members.IsVoter(member) || reports.DoubtsItsState(member))
+            && (members.IsVoter(member) || reports.DoubtsItsState(member) || states.Differs(member))
             && reports.IsTrusted(member)
             && reports.IsAround(member, nowMs)
             && reports.Of(member).State.Index < own.State.Index);

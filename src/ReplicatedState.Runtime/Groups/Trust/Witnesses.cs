@@ -19,6 +19,14 @@ internal sealed class Witnesses(RaftCore core, long patienceMs)
     /// <summary>Whether a voter can't catch up while the leader is in doubt. Waiting for it would halt the group for good.</summary>
     public bool IsStranded(RaftId voter) => _refusals.GetValueOrDefault(voter).LastMs - FirstRefusalOf(voter) > patienceMs;
 
+    /// <summary>False if every other voter waits for this leader's state, which a leader in doubt doesn't give.</summary>
+    public bool IsAnyLeft(MemberReports reports, long nowMs)
+    {
+        CoreStatus status = core.Status;
+        return status.Configuration.Voters.Union(status.Configuration.OutgoingVoters)
+            .Any(voter => voter != status.Leader && !reports.IsReinstalled(voter, nowMs) && !IsStranded(voter));
+    }
+
     /// <summary>Forgets the refusals, because the doubt or the term has ended.</summary>
     public void Clear() => _refusals.Clear();
 
