@@ -47,7 +47,10 @@ internal sealed class DirectoryEncryption(
         long growth = sizes.Sum(static size => FileEncryptor.SizeFor(size) - size);
         if (sizes.Length > 0)
             RequireSpace(directory.SnapshotPath, sizes.Max() + growth);
-        RequireSpace(directory.Path, BytesToCopy(store) + growth);
+        (long copy, long logGrowth) = BytesToCopy(store);
+        RequireSpace(directory.Path, copy + logGrowth + growth);
+        if (IsEmbedded())
+            RequireSpace(directory.LogPath, logGrowth); // it may be a volume of its own
     }
 
     /// <summary>Frees the space of an interrupted attempt that will be begun again. That may have left no room even for the keys.</summary>
@@ -69,6 +72,7 @@ internal sealed class DirectoryEncryption(
             using (ILogStore plain = openLogStore(directory), copy = new EncryptedLogStore(OpenCopy(), keys))
             {
                 checkLog(plain);
+                RequireSnapshots(plain);
                 Copy(plain, copy, "reading");
             }
 
@@ -112,11 +116,29 @@ internal sealed class DirectoryEncryption(
     }
 
     /// <summary>The copy, and the growth of the log beside it. ZoneTree also holds entries twice while it merges them.</summary>
-    private long BytesToCopy(ILogStore store)
+    private (long Copy, long Growth) BytesToCopy(ILogStore store)
     {
-        int copies = LogStoreType.Of(directory) == "zonetree" ? 2 : 1;
-        return store.Groups.SelectMany(group => EntriesOf(store, group, "checking")).Sum(entry =>
-            (copies * (long)JournalRecord.SizeOf(entry.Payload.Length + Cipher.OverheadBytes)) + Cipher.OverheadBytes + sizeof(long));
+        long copy = 0, growth = 0;
+        foreach (Entry entry in store.Groups.SelectMany(group => EntriesOf(store, group, "checking")))
+        {
+            copy += JournalRecord.SizeOf(entry.Payload.Length + Cipher.OverheadBytes);
+            growth += Cipher.OverheadBytes + sizeof(long);
+        }
+
+        return (copy, LogStoreType.Of(directory) == "zonetree" ? copy + growth : growth);
+    }
+
+    /// <summary>Snapshots that came back after the encryption, as with a volume that wasn't mounted, would be refused as plain.</summary>
+    private void RequireSnapshots(ILogStore store)
+    {
+        var snapshots = new SnapshotStore(_disk, directory.SnapshotPath);
+        foreach (GroupId group in store.Groups)
+        {
+            if (store.Load(group).Snapshot.Position is { Index: > 0 } position && !snapshots.Exists(group, position))
+                throw new StorageFailedException(
+                    $"The encryption was interrupted, and the snapshot of group {group} at {position} is missing in "
+                    + $"{directory.SnapshotPath}. Put it back, or replace the node. {Advice.ReplaceNode}");
+        }
     }
 
     /// <summary>Another store may need its files to find its database.</summary>
@@ -156,8 +178,9 @@ internal sealed class DirectoryEncryption(
         }
     }
 
+    /// <summary>A volume has its own <c>lost+found</c>, which only root may read.</summary>
     private IEnumerable<string> SnapshotFolders() =>
-        _disk.ListDirectories(directory.SnapshotPath).Select(name => Path.Combine(directory.SnapshotPath, name));
+        _disk.ListDirectories(directory.SnapshotPath).Except(["lost+found"]).Select(name => Path.Combine(directory.SnapshotPath, name));
 
     private IEnumerable<string> FilesIn(string folder) => _disk.ListFiles(folder).Select(name => Path.Combine(folder, name));
 

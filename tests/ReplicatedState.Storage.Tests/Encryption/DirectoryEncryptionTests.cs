@@ -80,6 +80,32 @@ public sealed class DirectoryEncryptionTests
     }
 
     [Fact]
+    public void An_interrupted_encryption_waits_for_snapshots_whose_volume_is_missing()
+    {
+        SimulatedDisk disk = Filled("journal");
+        string expected = Start(disk, "journal");
+        new KeyRing(disk, "/data/keys", Identity.RaftId, First, new SeededRandom(1)).Renew();
+        disk.Rename("/data/snap/1/2-4.snap", "/data/snap/unmounted");
+
+        Assert.Contains("is missing in /data/snap", Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
+
+        disk.Rename("/data/snap/unmounted", "/data/snap/1/2-4.snap");
+        Assert.Equal(expected, Start(disk, "journal", First));
+    }
+
+    [Fact]
+    public void What_a_check_of_the_snapshots_volume_has_found_is_left_alone()
+    {
+        SimulatedDisk disk = Filled("journal");
+        disk.CreateDirectory("/data/snap/lost+found");
+        disk.Replace("/data/snap/lost+found/#12", "found"u8);
+
+        Start(disk, "journal", First);
+
+        Assert.True(disk.FileExists("/data/snap/lost+found/#12"));
+    }
+
+    [Fact]
     public void With_a_damaged_snapshot_the_log_that_can_replace_it_is_kept()
     {
         SimulatedDisk disk = Filled("journal");

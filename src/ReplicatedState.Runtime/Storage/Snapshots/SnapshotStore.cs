@@ -86,6 +86,9 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         return null;
     }
 
+    /// <summary>Whether there is a file for a position, in whatever condition.</summary>
+    internal bool Exists(GroupId group, LogPosition position) => disk.FileExists(PathOf(group, position));
+
     /// <summary>The snapshot at a position, checked; null if there is no such file.</summary>
     /// <exception cref="InvalidSnapshotException">It is damaged.</exception>
     public StoredSnapshot? Find(GroupId group, LogPosition position)
