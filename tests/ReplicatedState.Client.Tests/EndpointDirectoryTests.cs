@@ -20,6 +20,18 @@ public sealed class EndpointDirectoryTests
     }
 
     [Fact]
+    public async Task A_member_whose_address_the_factory_translates_has_one_endpoint()
+    {
+        var nodes = new Nodes();
+        await using var directory = new EndpointDirectory(["a:1"], new Tunnel(nodes), static (_, _) => { });
+        nodes.First.Name("a:1,b:1");
+
+        Assert.Same(directory.Find("b:1"), directory.Find("b:1"));
+        Assert.Same(directory.Find("b:1"), directory.Find("tunnel-b:1"));
+        Assert.Equal((2, 2), (nodes.Made.Count, directory.Count));
+    }
+
+    [Fact]
     public async Task A_search_asks_configured_nodes_and_members_but_no_former_members()
     {
         var nodes = new Nodes();
@@ -75,6 +87,11 @@ public sealed class EndpointDirectoryTests
             preferred.Leave(preferred.Current);
             return preferred.Current.Address;
         }));
+    }
+
+    private sealed class Tunnel(IClientEndpointFactory inner) : IClientEndpointFactory
+    {
+        public IClientEndpoint Create(string address) => inner.Create($"tunnel-{address}");
     }
 
     private sealed class Nodes : IClientEndpointFactory

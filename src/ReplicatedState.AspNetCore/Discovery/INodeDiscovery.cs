@@ -6,8 +6,8 @@ namespace ReplicatedState.AspNetCore;
 /// </summary>
 /// <remarks>
 /// The node logs exceptions and retries. It calls <see cref="FindAsync"/> and <see cref="WaitForChangeAsync"/> in turn;
-/// <see cref="RegisterAsync"/> may run at the same time as either. Messages name the provider by its <see cref="object.ToString"/>,
-/// without the members that a record prints.
+/// <see cref="RegisterAsync"/> may run at the same time as either. The node doesn't wait for the task of a call that it has cancelled.
+/// Messages name the provider by its <see cref="object.ToString"/>, without the members that a record prints.
 /// </remarks>
 public interface INodeDiscovery
 {

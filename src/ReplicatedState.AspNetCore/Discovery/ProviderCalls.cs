@@ -9,17 +9,44 @@ internal sealed class ProviderCalls
 {
     private Task _begun = Task.CompletedTask;
 
-    public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit) =>
-        await (await BeginAsync(call, limit).ConfigureAwait(false)).WaitAsync(limit).ConfigureAwait(false);
+    public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)
+    {
+        Task<T>? result = null;
+        await RunAsync(Task (token) => result = call(token), limit).ConfigureAwait(false);
+        return await result!.ConfigureAwait(false);
+    }
 
-    public async Task RunAsync(Func<CancellationToken, Task> call, CancellationToken limit) =>
-        await (await BeginAsync(call, limit).ConfigureAwait(false)).WaitAsync(limit).ConfigureAwait(false);
+    public async Task RunAsync(Func<CancellationToken, Task> call, CancellationToken limit)
+    {
+        var own = new CancellationTokenSource(); // not disposed: the provider may use its token after the call has ended here
+        CancellationTokenRegistration passing = limit.Register(() => Cancel(own));
+        try
+        {
+            await (await BeginAsync(call, own.Token).ConfigureAwait(false)).WaitAsync(own.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            passing.Unregister();
+        }
+    }
 
-    private async Task<TTask> BeginAsync<TTask>(Func<CancellationToken, TTask> call, CancellationToken limit)
+    private static void Cancel(CancellationTokenSource source)
+    {
+        try
+        {
+            source.Cancel();
+        }
+        catch (AggregateException)
+        {
+            // A callback of the provider has thrown. On a timer's thread, that would end the process.
+        }
+    }
+
+    private async Task<Task> BeginAsync(Func<CancellationToken, Task> call, CancellationToken limit)
     {
         await _begun.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         limit.ThrowIfCancellationRequested();
-        Task<TTask> begun = Task.Factory.StartNew(() => call(limit), limit, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
+        Task<Task> begun = Task.Factory.StartNew(() => call(limit), limit, TaskCreationOptions.DenyChildAttach, TaskScheduler.Default);
         _begun = begun;
         return await begun.WaitAsync(limit).ConfigureAwait(false);
     }

@@ -152,6 +152,9 @@ internal sealed partial class NodeService(
                 return;
         }
 
+        // This node may lead other groups. The wait is short, because the work may itself wait for the group without a leader.
+        await leaderWork.EndAsync().WaitAsync(LeaderTimeout, TimeProvider.System, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await StopNodeAsync().ConfigureAwait(false);
         client.Client.EndRetries();
     }

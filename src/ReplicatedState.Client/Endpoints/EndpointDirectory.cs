@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace ReplicatedState.Client;
 
 /// <summary>All nodes that a client knows: the configured ones, and those that other nodes named as the leader or as members.</summary>
@@ -12,6 +14,10 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private readonly IClientEndpointFactory _factory;
     private readonly Action<IRemoteEndpoint, Silence> _onSilence;
     private readonly int _configured;
+
+    /// <summary>The address for which each endpoint was created. A factory may translate it, as for a tunnel or a port mapping.</summary>
+    private readonly ConditionalWeakTable<IClientEndpoint, string> _requested = [];
+
     private volatile IClientEndpoint[] _endpoints;
 
     /// <summary>The endpoints without the former members.</summary>
@@ -106,7 +112,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
 
     /// <summary>For a learned node. Nodes of the first release name no members.</summary>
     private bool IsFormerMember(IClientEndpoint endpoint) =>
-        _members.Length > 0 && !_members.Contains(endpoint.Address, StringComparer.OrdinalIgnoreCase);
+        _members.Length > 0 && !Array.Exists(_members, member => IsAt(endpoint, member));
 
     /// <summary>Returns the former members in turn, the most recently learned first.</summary>
     private IClientEndpoint? NextFormerMember()
@@ -156,6 +162,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private IClientEndpoint Create(string address)
     {
         IClientEndpoint endpoint = _factory.Create(address);
+        _requested.AddOrUpdate(endpoint, address);
         if (endpoint is IRemoteEndpoint remote)
             (remote.OnSilence, remote.OnMembers, remote.OnMove) = (silence => _onSilence(remote, silence), Learn, OnMove);
         return endpoint;
@@ -167,11 +174,15 @@ internal sealed class EndpointDirectory : IAsyncDisposable
         Moving?.Invoke();
     }
 
+    private bool IsAt(IClientEndpoint endpoint, string address) =>
+        string.Equals(endpoint.Address, address, StringComparison.OrdinalIgnoreCase)
+        || (_requested.TryGetValue(endpoint, out string? requested) && requested.Equals(address, StringComparison.OrdinalIgnoreCase));
+
     private IClientEndpoint? Known(string address)
     {
         foreach (IClientEndpoint endpoint in _endpoints)
         {
-            if (string.Equals(endpoint.Address, address, StringComparison.OrdinalIgnoreCase))
+            if (IsAt(endpoint, address))
                 return endpoint;
         }
 

@@ -32,10 +32,13 @@ internal sealed class BackupCatalog(IBackupTarget target)
         try
         {
             using Stream stream = await target.OpenReadAsync(name, cancellationToken).ConfigureAwait(false);
+            if (!stream.CanSeek)
+                throw new IOException($"{name} can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek.");
             return new ListedBackup(name, stream.Length, BackupSummary.Read(stream, name, checksAll), null);
         }
-        catch (Exception error) when (error is InvalidSnapshotException or IOException or UnauthorizedAccessException)
+        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
+            // A cloud's library has exceptions of its own, and one archived file must not stop all backups.
             return new ListedBackup(name, 0, null, error.Message);
         }
     }

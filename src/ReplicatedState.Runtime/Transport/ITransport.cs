@@ -50,6 +50,7 @@ public interface IPeerDialler
     bool OnWelcome(Lane lane, ReadOnlySequence<byte> welcome);
 
     /// <summary>Handles the answer to the greeting on a connection that proves something about the node.</summary>
+    /// <remarks>A wrapper must pass this call on: the default drops the proof, so the node's name isn't checked against it.</remarks>
     /// <param name="lane">The lane of the stream.</param>
     /// <param name="welcome">The answer.</param>
     /// <param name="proof">What the connection proves; null if it proves nothing.</param>
@@ -79,6 +80,7 @@ public interface ITransportReceiver
     bool OnHello(Lane lane, ReadOnlySequence<byte> hello, IBufferWriter<byte> welcome, out IFrameSink? sink);
 
     /// <summary>Handles the greeting of a new stream on a connection that proves something about the node.</summary>
+    /// <remarks>A wrapper must pass this call on: the default drops the proof, so the node's name isn't checked against it.</remarks>
     /// <param name="lane">The lane of the stream.</param>
     /// <param name="hello">The greeting.</param>
     /// <param name="proof">What the connection proves; null if it proves nothing.</param>

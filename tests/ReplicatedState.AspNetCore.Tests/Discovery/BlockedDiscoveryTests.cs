@@ -35,6 +35,26 @@ public sealed class BlockedDiscoveryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_callback_of_the_provider_that_throws_does_not_reach_the_timer()
+    {
+        var registered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var limit = new CancellationTokenSource();
+        Task call = new ProviderCalls().RunAsync(
+            token =>
+            {
+                token.Register(static () => throw new ObjectDisposedException("watcher"));
+                registered.SetResult();
+                return new TaskCompletionSource().Task;
+            },
+            limit.Token);
+        await registered.Task;
+
+        await limit.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+    }
+
+    [Fact]
     public async Task Retries_of_a_blocked_call_take_no_further_threads()
     {
         var calls = new ProviderCalls();

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -114,5 +115,24 @@ public sealed class BackupCatalogTests : IDisposable
         Assert.Equal(["running.rsbackup.1.part"], await target.ListAsync(default));
     }
 
+    [Fact]
+    public async Task Any_exception_of_a_target_is_the_problem_of_one_file() => Assert.Equal(
+        ["It is archived.", "streamed.rsbackup can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek."],
+        (await new BackupCatalog(new Cloud()).ListAsync(default)).Select(static backup => backup.Problem));
+
     private string PathOf(string name) => Path.Combine(_folder, name + BackupSummary.Extension);
+
+    private sealed class Cloud : IBackupTarget
+    {
+        public Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken) =>
+            Task.FromResult<IReadOnlyList<string>>(["archived.rsbackup", "streamed.rsbackup"]);
+
+        public Task<Stream> OpenReadAsync(string name, CancellationToken cancellationToken) => name == "archived.rsbackup"
+            ? throw new InvalidOperationException("It is archived.")
+            : Task.FromResult<Stream>(new GZipStream(Stream.Null, CompressionMode.Decompress));
+
+        public Task WriteAsync(string name, Func<Stream, Task> write, CancellationToken cancellationToken) => write(Stream.Null);
+
+        public Task DeleteAsync(string name, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 }
