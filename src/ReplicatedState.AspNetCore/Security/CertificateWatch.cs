@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.Client;
 
 namespace ReplicatedState.AspNetCore.Security;
 
@@ -17,12 +18,13 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
     {
         if (security.Certificates is not { } files)
             return;
-
-        // Otherwise only the next connection would show that renewed files can't be used, and that may take a day.
-        using ITimer look = time.CreateTimer(state => _ = files.Current, null, LookInterval, LookInterval);
         TimeSpan untilDaily = TimeSpan.Zero;
         while (!stoppingToken.IsCancellationRequested)
         {
+            // Otherwise only the next connection would read renewed files, and that may take a day.
+            CertificateSet known = files.Current;
+            var renewed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            using ITimer look = time.CreateTimer(Look, null, LookInterval, LookInterval);
             bool isDaily = untilDaily <= TimeSpan.Zero;
             untilDaily = isDaily ? Interval : untilDaily;
             TimeSpan pause = untilDaily;
@@ -39,8 +41,14 @@ internal sealed partial class CertificateWatch(NodeSecurity security, TimeProvid
             }
 
             // A host that is disposed without being stopped would log a cancellation as a failure.
-            await Task.Delay(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            untilDaily -= pause;
+            await renewed.Task.WaitAsync(pause, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            untilDaily = renewed.Task.IsCompleted ? TimeSpan.Zero : untilDaily - pause;
+
+            void Look(object? state)
+            {
+                if (!ReferenceEquals(files.Current, known))
+                    renewed.TrySetResult();
+            }
         }
     }
 

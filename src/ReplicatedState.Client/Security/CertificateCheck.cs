@@ -42,6 +42,11 @@ internal static class CertificateCheck
     {
         if (certificate is null)
             return "it presents no certificate";
+
+        // The root that such a chain lacks is often at an address that a pod can't reach.
+        if (trustsIntermediates && downloadTimeout is null
+            && ProblemOf(certificate, presented, authorities, isServer, host, TimeSpan.Zero, trustsIntermediates) is null)
+            return null;
         using var chain = new X509Chain();
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.ApplicationPolicy.Add(isServer ? ServerUsage : ClientUsage);
@@ -65,7 +70,10 @@ internal static class CertificateCheck
     /// <summary>Why a certificate isn't for a host name or address; null if it is.</summary>
     public static string? HostProblemOf(X509Certificate2 certificate, string host) => certificate.MatchesHostname(host.Trim('[', ']'))
         ? null
-        : $"{Describe(certificate)} is not for '{host}', only for {string.Join(", ", NamesOf(certificate))}";
+        : $"{Describe(certificate)} is not for '{host}', only for {string.Join(", ", NamesOf(certificate))}"
+            + (NamesOf(certificate).Contains(host.Trim('[', ']'))
+                ? ": subjectAltName must have it, an address as IP: and a name as DNS:"
+                : "");
 
     /// <summary>Why a server's certificate is refused whoever issued it; null if it may be accepted.</summary>
     public static string? OwnProblemOf(X509Certificate2 certificate) =>
@@ -104,6 +112,7 @@ internal static class CertificateCheck
     /// <summary>Whether the chain leads through one of the authorities, and has no flaw but a missing or unknown root.</summary>
     private static bool LacksOnlyItsRoot(X509Chain chain, X509Certificate2Collection authorities) =>
         FlagsOf(chain) is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot
+        && chain.ChainElements.All(static link => DateProblemOf(link.Certificate) is null) // OpenSSL skips the last of a partial chain
         && chain.ChainElements.Any(link => authorities.Any(known => known.RawDataMemory.Span.SequenceEqual(link.Certificate.RawData)));
 
     private static string? DateProblemOf(X509Certificate2 certificate)

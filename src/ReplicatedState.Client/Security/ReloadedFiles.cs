@@ -88,8 +88,9 @@ internal class ReloadedFiles<T>
             _fingerprints = fingerprints;
             _problem = null;
         }
-        catch (Exception e) when (e is InvalidConfigurationException or IOException or UnauthorizedAccessException)
+        catch (Exception e)
         {
+            // Any failure counts: the caller may be a timer, and the platform refuses odd keys with exceptions of many types.
             // The files are exchanged one after the other, so a certificate and a key may not match for a moment.
             // The next check tries again.
             if (_problem == e.Message)

@@ -40,18 +40,20 @@ public sealed class CertificateExpiryTests : IDisposable
         Assert.Contains("'CN=n1' (security.cert_file) has expired, so others refuse new connections", _log.Messages.Last());
     }
 
-    [Fact]
-    public async Task Files_that_cannot_be_used_are_reported_without_a_new_connection()
+    [Theory]
+    [InlineData("n2", 90, "The changed certificate files can't be used")]
+    [InlineData("n1", 5, "(security.cert_file) expires in")]
+    public async Task Changed_files_are_judged_without_a_new_connection(string name, int daysValid, string warning)
     {
         var time = new WatchedClock(DateTimeOffset.UtcNow);
         using CertificateWatch watch = await StartAsync(SecurityWith(daysValid: 40), time);
 
-        _authority.Issue("node.pem", ["n2"]);
+        _authority.Issue("node.pem", [name], daysValid);
 
         await Eventually.HoldsAsync("the warning", () =>
         {
             time.Advance(TimeSpan.FromSeconds(10));
-            return Task.FromResult(_log.Messages.Any(static line => line.Contains("The changed certificate files can't be used")));
+            return Task.FromResult(_log.Messages.Any(line => line.Contains(warning)));
         }, static () => "");
         Assert.InRange(time.GetUtcNow() - time.Start, TimeSpan.Zero, TimeSpan.FromHours(23));
     }

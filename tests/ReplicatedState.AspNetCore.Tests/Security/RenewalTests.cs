@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.Client;
@@ -40,6 +41,22 @@ public sealed class RenewalTests : IDisposable
 
         Assert.Equal(refusal is not null, store.Last == first);
         Assert.All(_log.Messages, message => Assert.Contains(refusal!, message));
+    }
+
+    [Fact]
+    public void Any_exception_from_changed_files_keeps_the_former_ones()
+    {
+        var time = new FakeTimeProvider();
+        string path = _authority.Issue("node.pem", ["n1"]);
+        string? problem = null;
+        int reads = 0;
+        var files = new ReloadedFiles<string>(
+            [path], () => reads++ == 0 ? "former" : throw new NotSupportedException("an odd key"), time, said => problem = said);
+
+        _authority.Issue("node.pem", ["n1"]);
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(("former", "an odd key"), (files.Current, problem));
     }
 
     [Fact]
@@ -89,6 +106,8 @@ public sealed class RenewalTests : IDisposable
         Assert.NotNull(ProblemOf(forger, trustsIntermediates: true));
         Assert.NotNull(ProblemOf(forger, trustsIntermediates: true, alsoPresented: forger));
         Assert.NotNull(ProblemOf(sibling, trustsIntermediates: true, alsoPresented: sibling));
+        intermediate.Expire(_authority);
+        Assert.NotNull(ProblemOf(intermediate, trustsIntermediates: true));
 
         string? ProblemOf(TestAuthority issuer, bool trustsIntermediates, TestAuthority? alsoPresented = null, int daysValid = 90)
         {
