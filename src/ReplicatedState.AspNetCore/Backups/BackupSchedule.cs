@@ -155,7 +155,7 @@ internal sealed partial class BackupSchedule(
         List<BackupSummary> past = [.. own.Where(backup => !_unverified.Contains(backup.Name))
             .Select(static backup => backup.Summary!)
             .Where(backup => backup.SavedAtMs < clock.WallMs + IntervalMs)];
-        return past.FindLast(backup => past.FindLast(other => other.Epoch == backup.Epoch && other.IsAheadOf(backup)) is null);
+        return past.FindLast(backup => past.FindLast(other => other.SharesHistoryWith(backup) && other.IsAheadOf(backup)) is null);
     }
 
     /// <summary>A restored node that has met an old member isn't ready, but it leads, and its own clients go on writing.</summary>

@@ -36,9 +36,10 @@ internal sealed class BackupCatalog(IBackupTarget target)
                 throw new IOException($"{name} can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek.");
             return new ListedBackup(name, stream.Length, BackupSummary.Read(stream, name, checksAll), null);
         }
-        catch (Exception error) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is InvalidSnapshotException or IOException or UnauthorizedAccessException
+            || (!checksAll && !cancellationToken.IsCancellationRequested))
         {
-            // A cloud's library has exceptions of its own, and one archived file must not stop all backups.
+            // A cloud's library has exceptions of its own. One archived file must not end a listing; in a check, they show no damage.
             return new ListedBackup(name, 0, null, error.Message);
         }
     }

@@ -78,9 +78,12 @@ internal sealed record BackupSummary(
     public bool IsAheadOf(BackupSummary other) =>
         Groups.Any(group => other.Groups.Any(same => same.Group == group.Group && same.LastIndex < group.LastIndex));
 
+    /// <summary>Whether no forced recovery lies between the two. A backup that names no epoch can't tell.</summary>
+    public bool SharesHistoryWith(BackupSummary other) => Epoch == (other.Epoch ?? 0);
+
     /// <summary>Whether this backup shows that another one of the same history lacks an entry up to a log time.</summary>
     public bool KnowsEntryBeyond(BackupSummary other, long untilMs) =>
-        Epoch == other.Epoch
+        SharesHistoryWith(other)
         && Groups.Any(group => other.Groups.Any(same => same.Group == group.Group
             && ((same.LastIndex < group.FirstIndex && group.FirstMs <= untilMs)
                 || (same.LastIndex < group.LastIndex && group.LastMs <= untilMs))));

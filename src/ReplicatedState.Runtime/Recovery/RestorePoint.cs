@@ -8,7 +8,10 @@ namespace ReplicatedState.Runtime.Recovery;
 /// <param name="Group">That machine; null for the only one.</param>
 internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, string? Group = null)
 {
-    private const string Incomplete = "lacks entries before that point: the clock of its node may have been ahead";
+    private const string Incomplete = "lacks entries from before its date: the clock of its node may have been ahead";
+
+    /// <summary>A backup may lack the entries that were under way when it began, without any clock being wrong.</summary>
+    private const long UnderWayMsMax = 10_000;
 
     /// <summary>What a backup can restore instead, as the end of a sentence; null if it has this point.</summary>
     /// <exception cref="InvalidConfigurationException">It isn't clear which machine the index is of.</exception>
@@ -96,7 +99,9 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             // A forced recovery may have dropped the last entries of an earlier epoch.
             BackupSummary newest = backups[^1].Summary!;
             return backups.LastOrDefault(other => !(other.Summary!.Epoch < newest.Epoch) && other.Summary.IsAheadOf(newest)) is { } ahead
-                ? throw new InvalidSnapshotException($"{ahead.Name} has entries that the newer {backups[^1].Name} lacks. Name one file.")
+                ? throw new InvalidSnapshotException(
+                    $"{ahead.Name} has entries that {backups[^1].Name} lacks, although that has a later date. The clock of "
+                    + $"'{newest.Node}' may have been ahead. Name one file, or delete the backups with wrong dates.")
                 : [backups[^1]];
         }
 
@@ -128,9 +133,14 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
 
         return null;
 
-        // A backup claims the moments up to its node's clock. Only the other backups can show that this clock was ahead.
-        bool IsWhole(BackupSummary backup) =>
-            TimeMs is not { } time || !Array.Exists(backups, other => other.Summary!.KnowsEntryBeyond(backup, time));
+        // A backup claims the moments up to its node's clock. If another one shows that this clock was ahead, it ends at its last entry.
+        bool IsWhole(BackupSummary backup)
+        {
+            if (TimeMs is not { } time)
+                return true;
+            long claimedMs = backup.Groups.Any(group => time <= group.LastMs) ? time : Math.Max(time, backup.UntilMs - UnderWayMsMax);
+            return !Array.Exists(backups, other => other.Summary!.KnowsEntryBeyond(backup, claimedMs));
+        }
     }
 
     /// <summary>

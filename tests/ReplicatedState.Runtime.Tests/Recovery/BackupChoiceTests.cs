@@ -2,43 +2,61 @@ using ReplicatedState.Runtime.Recovery;
 
 namespace ReplicatedState.Runtime.Tests.Recovery;
 
-/// <summary>The choice among backups whose dates or indexes mislead. Entry n has the log time n.</summary>
+/// <summary>The choice among backups whose dates or indexes mislead. Entry n has the log time of n seconds.</summary>
 public sealed class BackupChoiceTests
 {
-    private static readonly ListedBackup[] Folder = [Saved("a", 200, 300), Saved("b", 400, 500), Saved("future", 50, 100, savedAtMs: 900)];
+    private static readonly ListedBackup[] Folder = [Saved("a", 200, 300), Saved("b", 400, 500), Saved("future", 50, 100, savedAt: 900)];
 
     [Theory]
     [InlineData(80, "future")]
     [InlineData(250, "a")]
     [InlineData(450, "b")]
-    public void A_moment_comes_from_a_backup_that_has_its_entries(long timeMs, string name) =>
-        Assert.Equal(name, Assert.Single(new RestorePoint(timeMs).Choose(Folder)).Name);
+    public void A_moment_comes_from_a_backup_that_has_its_entries(long time, string name) =>
+        Assert.Equal(name, Assert.Single(new RestorePoint(time * 1000).Choose(Folder)).Name);
 
     [Theory]
     [InlineData(350, "b has the moments from")]
-    [InlineData(600, "future lacks entries before that point")]
-    public void A_date_in_the_future_does_not_fill_a_gap(long timeMs, string words) =>
-        Assert.Contains(words, Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(timeMs).Choose(Folder)).Message);
+    [InlineData(600, "future lacks entries from before its date")]
+    [InlineData(150, "a has the moments from")]
+    public void A_date_in_the_future_does_not_fill_a_gap(long time, string words) =>
+        Assert.Contains(words, Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(time * 1000).Choose(Folder)).Message);
 
     [Fact]
     public void A_backup_that_the_next_one_cannot_complete_is_not_taken_alone()
     {
-        ListedBackup[] folder = [Saved("ahead", 50, 100, savedAtMs: 350), Saved("next", 200, 400)];
+        ListedBackup[] folder = [Saved("ahead", 50, 100, savedAt: 350), Saved("next", 200, 400)];
 
-        Assert.Equal("next", Assert.Single(new RestorePoint(300).Choose(folder)).Name);
+        Assert.Equal("next", Assert.Single(new RestorePoint(300_000).Choose(folder)).Name);
     }
 
     [Fact]
     public void Entries_that_a_forced_recovery_dropped_do_not_block_the_newest_backup()
     {
-        ListedBackup[] folder = [Saved("before", 400, 500), Saved("after", 400, 410, savedAtMs: 900, epoch: 1)];
+        ListedBackup[] folder = [Saved("before", 400, 500), Saved("after", 400, 410, savedAt: 900, epoch: 1)];
 
         Assert.Equal("after", Assert.Single(new RestorePoint().Choose(folder)).Name);
     }
 
-    private static ListedBackup Saved(string name, long first, long last, long? savedAtMs = null, uint epoch = 0)
+    [Fact]
+    public void An_entry_that_was_under_way_does_not_discredit_the_clock()
     {
-        SavedRange range = new(1, "kv", (ulong)first, first, (ulong)last, last);
-        return new(name, 0, new BackupSummary(Guid.Empty, "", "n1", savedAtMs ?? last, false, null, [range]) { Epoch = epoch }, null);
+        ListedBackup[] folder = [Saved("quiet", 50, 100, savedAt: 202), Saved("next", 200, 400)];
+
+        Assert.Equal("quiet", Assert.Single(new RestorePoint(150_000).Choose(folder)).Name);
+    }
+
+    [Fact]
+    public void Backups_without_an_epoch_do_not_contradict_each_other()
+    {
+        ListedBackup[] folder = [Saved("before", 400, 500, epoch: null), Saved("after", 400, 410, savedAt: 900, epoch: null)];
+
+        Assert.Equal("after", Assert.Single(new RestorePoint(800_000).Choose(folder)).Name);
+    }
+
+    private static ListedBackup Saved(string name, long first, long last, long? savedAt = null, uint? epoch = 0)
+    {
+        SavedRange range = new(1, "kv", (ulong)first, first * 1000, (ulong)last, last * 1000);
+        var summary = new BackupSummary(Guid.Empty, "", "n1", (savedAt ?? last) * 1000, false, null, [range]) { Epoch = epoch };
+        return new ListedBackup(name, 0, summary, null);
     }
 }
