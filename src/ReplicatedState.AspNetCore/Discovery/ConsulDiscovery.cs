@@ -22,7 +22,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
         using HttpResponseMessage answer = await _client
-            .LookUpAsync(() => _client.SendAsync(HttpMethod.Get, PathOf(Instances), null, isWatch: false, cancellationToken))
+            .MoveOnIfRefusedAsync(() => _client.SendAsync(HttpMethod.Get, PathOf(Instances), null, isWatch: false, cancellationToken))
             .ConfigureAwait(false);
         // The index is taken as it comes, because it may go backwards. A query with 0 wouldn't block.
         _index = answer.Headers.TryGetValues("X-Consul-Index", out IEnumerable<string>? values)
@@ -72,7 +72,7 @@ internal sealed class ConsulDiscovery(DiscoverySection options) : INodeDiscovery
             ["Port"] = place.Port,
             ["Check"] = new JsonObject { ["TTL"] = ttl, ["Status"] = "passing", ["DeregisterCriticalServiceAfter"] = "10m" },
         };
-        await PutAsync("service/register", service, cancellationToken).ConfigureAwait(false);
+        await _agent.MoveOnIfRefusedAsync(() => PutAsync("service/register", service, cancellationToken)).ConfigureAwait(false);
         // An agent may keep the critical status that the node's last process left.
         await PutAsync($"check/pass/service:{_id}", null, cancellationToken).ConfigureAwait(false);
         _registeredWith = token;

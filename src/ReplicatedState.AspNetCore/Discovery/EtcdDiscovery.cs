@@ -26,7 +26,8 @@ internal sealed class EtcdDiscovery : INodeDiscovery, IDisposable
     /// <inheritdoc/>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
-        JsonNode range = await _client.LookUpAsync(() => CallAsync("kv/range", AllNodes(), cancellationToken)).ConfigureAwait(false);
+        JsonNode range = await _client.MoveOnIfRefusedAsync(() => CallAsync("kv/range", AllNodes(), cancellationToken))
+            .ConfigureAwait(false);
         if (!long.TryParse((string?)range["header"]?["revision"], out _revision))
             throw new InvalidDataException("the answer isn't etcd's: check discovery.endpoints");
         return [.. ProviderClient.Items(range["kvs"]).Select(static entry => Decode(entry["value"]))];

@@ -25,7 +25,7 @@ internal sealed class KubernetesDiscovery(DiscoverySection options, int port, Se
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
     {
         _client ??= Open();
-        JsonNode list = await _client.LookUpAsync(() => _client.CallAsync(HttpMethod.Get, _slices, null, cancellationToken))
+        JsonNode list = await _client.MoveOnIfRefusedAsync(() => _client.CallAsync(HttpMethod.Get, _slices, null, cancellationToken))
             .ConfigureAwait(false);
         _version = VersionOf(list);
         return [.. ProviderClient.Items(list["items"])

@@ -58,8 +58,8 @@ internal sealed class ProviderClient : IDisposable
         return await ReadAsync(answer, cancellation).ConfigureAwait(false);
     }
 
-    /// <summary>Looks the nodes up. A server that refuses this is left: it may be a learner of etcd, or limit its rate.</summary>
-    public async Task<T> LookUpAsync<T>(Func<Task<T>> calls)
+    /// <summary>Makes calls that any server should accept. One that refuses is left: it may be etcd's learner, or limit its rate.</summary>
+    public async Task<T> MoveOnIfRefusedAsync<T>(Func<Task<T>> calls)
     {
         int server = Volatile.Read(ref _current);
         try

@@ -65,7 +65,7 @@ public sealed class ConsulDiscoveryTests
     }
 
     [Fact]
-    public async Task A_server_that_refuses_a_look_up_is_left_for_the_next()
+    public async Task A_server_that_refuses_a_look_up_or_a_registration_is_left_for_the_next()
     {
         await using FakeConsul refusing = new() { ValidToken = "another" }, working = new();
         await refusing.StartAsync();
@@ -76,6 +76,9 @@ public sealed class ConsulDiscoveryTests
         await Assert.ThrowsAsync<HttpRequestException>(() => provider.FindAsync(default));
 
         Assert.Empty(await provider.FindAsync(default));
+        await Assert.ThrowsAsync<HttpRequestException>(() => provider.RegisterAsync("n1", "n1:1", default));
+        await provider.RegisterAsync("n1", "n1:1", default);
+        Assert.Equal(1, working.Services);
     }
 
     [Fact]
