@@ -60,7 +60,7 @@ internal static class CompatibilityRules
     public static readonly DiagnosticDescriptor ShapeChanged = Create(
         "RSM3010",
         "A released type must keep its members",
-        "The members of {0} changed: {1}; it is encoded by their order, so give the new shape a type of its own");
+        "The members of {0} changed: {1}; undo it, or give the new shape a type of its own");
 
     public static readonly DiagnosticDescriptor InvalidLine = Create(
         "RSM3011",

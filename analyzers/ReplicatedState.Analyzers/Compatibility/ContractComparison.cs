@@ -144,8 +144,11 @@ internal static class ContractComparison
     /// </summary>
     private static string? ObjectChange(ContractEntry now, ContractEntry released, bool isPersisted)
     {
-        if (HasFormatter(now) != HasFormatter(released))
-            return HasFormatter(now) ? $"it was released without the formatter {now.Type}" : $"it had the formatter {released.Type}";
+        if (HasFormatter(now) || HasFormatter(released))
+            return null; // only the formatter knows its members
+        if (now.Type != released.Type && !now.Parts.SequenceEqual(released.Parts)
+            && new HashSet<string>(now.Parts).SetEquals(released.Parts))
+            return "it changed between an array and a map of names ([MessagePackObject(true)])";
         for (int i = 0; i < released.Parts.Count; i++)
         {
             string? after = i < now.Parts.Count ? now.Parts[i] : null;
@@ -174,7 +177,9 @@ internal static class ContractComparison
     private static Dictionary<string, string> Numbers(ContractEntry entry)
     {
         var numbers = new Dictionary<string, string>();
-        foreach (string[] pair in entry.Parts.Select(static part => part.Split(['='], 2)))
+
+        // Earlier releases wrote the minus sign of the build's culture.
+        foreach (string[] pair in entry.Parts.Select(static part => part.Replace('\u2212', '-').Split(['='], 2)))
             numbers[pair[0].Trim()] = pair.Length == 2 ? pair[1].Trim() : "";
         return numbers;
     }

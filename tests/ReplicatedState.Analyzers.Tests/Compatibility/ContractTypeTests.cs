@@ -49,8 +49,9 @@ public sealed class ContractTypeTests
     [InlineData(Plain, MemberByA, "RSM3016", "became 'm: object T { long Cents by A<long> }'")]
     [InlineData(MemberByA, Plain, "RSM3016", "became 'm: object T { long Cents }'")]
     [InlineData(ByA, ByB, "RSM3016", "became 'm: object T { } by B'")]
-    [InlineData(Plain, ByB, "RSM3010", "it was released without the formatter B")]
-    [InlineData(ByB, Named, "RSM3010", "it had the formatter B")]
+    [InlineData(Plain, ByB, "RSM3016", "became 'm: object T { } by B'")]
+    [InlineData(ByB, Named, "RSM3016", "'m: object T { } by B' became")]
+    [InlineData("public record T(int B, int A);", "[MessagePackObject(true)] public record T(int B, int A);", "RSM3010", "a map of names")]
     [InlineData("public enum T { X }", "[MessagePackFormatter(typeof(B))] public enum T { X }", "RSM3010", "it was released as the enum")]
     public async Task Another_form_of_a_released_type_is_reported(string before, string after, string id, string words)
     {
@@ -105,6 +106,15 @@ public sealed class ContractTypeTests
         CultureInfo.CurrentCulture = swedish;
 
         Assert.Contains("m: enum T { Unknown = -1 }", (await WrittenAsync("public enum T { Unknown = -1 }" + Machine)).Split('\n'));
+    }
+
+    [Fact]
+    public async Task A_released_line_with_the_minus_sign_of_a_culture_only_needs_its_new_line()
+    {
+        const string Signed = "public enum T { Unknown = -1 }" + Machine;
+        string released = (await WrittenAsync(Signed)).Replace("-1", "\u22121", StringComparison.Ordinal);
+
+        Assert.Equal("RSM3001", Assert.Single(await FindAsync(Signed, released, null)).Id);
     }
 
     [Theory]
