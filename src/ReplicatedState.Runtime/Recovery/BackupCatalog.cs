@@ -33,7 +33,7 @@ internal sealed class BackupCatalog(IBackupTarget target)
         {
             using Stream stream = await target.OpenReadAsync(name, cancellationToken).ConfigureAwait(false);
             if (!stream.CanSeek)
-                throw new IOException($"{name} can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek.");
+                throw new NotSupportedException($"{name} can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek.");
             return new ListedBackup(name, stream.Length, BackupSummary.Read(stream, name, checksAll), null);
         }
         catch (Exception error) when (error is InvalidSnapshotException or IOException or UnauthorizedAccessException

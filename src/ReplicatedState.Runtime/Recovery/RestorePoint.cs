@@ -98,10 +98,11 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
         {
             // A forced recovery may have dropped the last entries of an earlier epoch.
             BackupSummary newest = backups[^1].Summary!;
-            return backups.LastOrDefault(other => !(other.Summary!.Epoch < newest.Epoch) && other.Summary.IsAheadOf(newest)) is { } ahead
+            IEnumerable<ListedBackup> comparable = backups.Where(other => (other.Summary!.Epoch ?? 0) >= (newest.Epoch ?? 0));
+            return comparable.LastOrDefault(other => other.Summary!.IsAheadOf(newest)) is { } ahead
                 ? throw new InvalidSnapshotException(
                     $"{ahead.Name} has entries that {backups[^1].Name} lacks, although that has a later date. The clock of "
-                    + $"'{newest.Node}' may have been ahead. Name one file, or delete the backups with wrong dates.")
+                    + $"'{newest.Node}' may have been ahead, or a forced recovery lies between them. Name one file.")
                 : [backups[^1]];
         }
 

@@ -120,9 +120,11 @@ public sealed class BackupCatalogTests : IDisposable
         ["It is archived.", "streamed.rsbackup can't be read: IBackupTarget.OpenReadAsync must return a stream that can seek."],
         (await new BackupCatalog(new Cloud()).ListAsync(default)).Select(static backup => backup.Problem));
 
-    [Fact]
-    public Task Such_an_exception_does_not_pass_for_damage_in_a_check() => Assert.ThrowsAsync<InvalidOperationException>(
-        () => new BackupCatalog(new Cloud()).ReadAsync("archived.rsbackup", checksAll: true, default));
+    [Theory]
+    [InlineData("archived.rsbackup", typeof(InvalidOperationException))]
+    [InlineData("streamed.rsbackup", typeof(NotSupportedException))]
+    public Task Such_an_exception_does_not_pass_for_damage_in_a_check(string name, Type exception) =>
+        Assert.ThrowsAsync(exception, () => new BackupCatalog(new Cloud()).ReadAsync(name, checksAll: true, default));
 
     private string PathOf(string name) => Path.Combine(_folder, name + BackupSummary.Extension);
 

@@ -29,10 +29,12 @@ public sealed class BackupChoiceTests
         Assert.Equal("next", Assert.Single(new RestorePoint(300_000).Choose(folder)).Name);
     }
 
-    [Fact]
-    public void Entries_that_a_forced_recovery_dropped_do_not_block_the_newest_backup()
+    [Theory]
+    [InlineData(0u)]
+    [InlineData(null)]
+    public void Entries_that_a_forced_recovery_dropped_do_not_block_the_newest_backup(uint? epoch)
     {
-        ListedBackup[] folder = [Saved("before", 400, 500), Saved("after", 400, 410, savedAt: 900, epoch: 1)];
+        ListedBackup[] folder = [Saved("before", 400, 500, epoch: epoch), Saved("after", 400, 410, savedAt: 900, epoch: 1)];
 
         Assert.Equal("after", Assert.Single(new RestorePoint().Choose(folder)).Name);
     }
