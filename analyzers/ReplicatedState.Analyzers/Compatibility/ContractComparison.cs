@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using System.Text.RegularExpressions;
 using Microsoft.CodeAnalysis;
 
 namespace ReplicatedState.Analyzers.Compatibility;
@@ -9,6 +10,8 @@ namespace ReplicatedState.Analyzers.Compatibility;
 /// <summary>Compares a declaration with the released one.</summary>
 internal static class ContractComparison
 {
+    private static readonly Regex CultureMinus = new(@"\p{Cf}*[-\u2212]\p{Cf}*", RegexOptions.CultureInvariant);
+
     /// <summary>The incompatible change, or null.</summary>
     public static ContractBreak? FindBreak(ContractEntry now, ContractEntry released, int releasedVersion, bool isPersisted)
     {
@@ -178,8 +181,8 @@ internal static class ContractComparison
     {
         var numbers = new Dictionary<string, string>();
 
-        // Earlier releases wrote the minus sign of the build's culture.
-        foreach (string[] pair in entry.Parts.Select(static part => part.Replace('\u2212', '-').Split(['='], 2)))
+        // Earlier releases wrote the minus sign of the build's culture, with its marks of direction.
+        foreach (string[] pair in entry.Parts.Select(static part => CultureMinus.Replace(part, "-").Split(['='], 2)))
             numbers[pair[0].Trim()] = pair.Length == 2 ? pair[1].Trim() : "";
         return numbers;
     }

@@ -108,11 +108,13 @@ public sealed class ContractTypeTests
         Assert.Contains("m: enum T { Unknown = -1 }", (await WrittenAsync("public enum T { Unknown = -1 }" + Machine)).Split('\n'));
     }
 
-    [Fact]
-    public async Task A_released_line_with_the_minus_sign_of_a_culture_only_needs_its_new_line()
+    [Theory]
+    [InlineData("\u2212")]
+    [InlineData("\u200E-")]
+    public async Task A_released_line_with_the_minus_sign_of_a_culture_only_needs_its_new_line(string minus)
     {
         const string Signed = "public enum T { Unknown = -1 }" + Machine;
-        string released = (await WrittenAsync(Signed)).Replace("-1", "\u22121", StringComparison.Ordinal);
+        string released = (await WrittenAsync(Signed)).Replace("-1", minus + "1", StringComparison.Ordinal);
 
         Assert.Equal("RSM3001", Assert.Single(await FindAsync(Signed, released, null)).Id);
     }
