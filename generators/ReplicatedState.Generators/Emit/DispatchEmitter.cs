@@ -111,15 +111,13 @@ internal static class DispatchEmitter
                     }
 
                     code.Line($"case {envelope}.Id:");
-                    if (call.IsRetired)
-                    {
-                        code.Line($"    throw {CallFormat}.RetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});");
-                        continue;
-                    }
-
                     string origin = codecs.NeedsLevel(call) ? $", {DecodeOrigin}.Command" : "";
                     code.Line($"    {envelope}.Read(ref command, argumentCount{origin}{check});");
-                    code.Line($"    return {call.RequiredVersion()};");
+
+                    // A retired command is read too, because a replay must tell its own exception from one of the decoder.
+                    code.Line(call.IsRetired
+                        ? $"    throw {CallFormat}.RetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});"
+                        : $"    return {call.RequiredVersion()};");
                 }
 
                 code.Line("default:");

@@ -79,7 +79,8 @@ public static class CallFormat
     public static UnknownCommandException RetiredCommand(string machine, string command) =>
         new(
             $"The machine '{machine}' no longer takes the command '{command}': "
-            + "it is retired, and only entries that are in the log are executed.");
+            + "it is retired, and only entries that are in the log are executed.")
+        { IsRetired = true };
 
     /// <summary>Creates the exception for an id that no query of the machine has.</summary>
     public static UnknownCommandException UnknownQuery(string machine, uint id) =>

@@ -149,7 +149,7 @@ public sealed partial class GroupMachine
         }
         catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)
         {
-            return false;
+            return exception is UnknownCommandException { IsRetired: true };
         }
     }
 
