@@ -50,7 +50,8 @@ internal sealed class ClusterReconciler(
         int greetings = handshake.Heard.Changes;
         if (!ReferenceEquals(cluster, _complete.Cluster) || greetings != _complete.Greetings)
         {
-            bool mayCreate = ReachesMajority(cluster);
+            // A new group takes its version from the records, for good.
+            bool mayCreate = ReachesMajority(cluster) && versions.AreRecordsCurrent(cluster);
             proposed = (mayCreate && CreateMissingGroups(system, cluster)) | UpdateMembers(system, cluster);
             _complete = proposed || !mayCreate ? default : (cluster, greetings);
         }

@@ -63,7 +63,9 @@ internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, 
     public override void Complete(GroupStatus? status, string? refusal)
     {
         _failure = refusal;
-        _stage = Stage.Done;
+
+        // A replica that has halted since the barrier has tried nothing.
+        _stage = refusal is null && status?.HaltReason is not null ? Stage.NeedsBarrier : Stage.Done;
         supervisor.CheckNow();
     }
 

@@ -7,7 +7,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// <para>
 /// Logs, snapshots and hashes hold both as one number: the machine version and, from level 2 on, the level in its upper byte, which is 0x41
 /// for level 2. A release that knows no levels reads this as a machine version that it lacks. So it halts the machine with a message,
-/// continues to vote and to store, and never applies an entry that would have another meaning to it.
+/// and never applies an entry that would have another meaning to it. It votes and stores only in the groups whose records it could read.
 /// </para>
 /// <para>These values of the upper byte lie between machine versions that are dates: 20261218 is below them, and 2026121801 above.</para>
 /// </remarks>

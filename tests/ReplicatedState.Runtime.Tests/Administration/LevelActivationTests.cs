@@ -108,7 +108,7 @@ public sealed class LevelActivationTests
     }
 
     [Fact]
-    public void A_node_of_an_earlier_release_in_a_cluster_at_a_later_level_votes_and_replicates_but_serves_nothing()
+    public void A_node_of_an_earlier_release_in_a_cluster_at_a_later_level_halts_and_recovers_with_the_later_release()
     {
         TestCluster cluster = TestCluster.Formed(3);
         TestNode old = cluster.Nodes.First(static node => !node.Leads() && !node.Leads("system"));
