@@ -140,7 +140,7 @@ internal sealed partial class GroupReplica
         Parts.Proposals.Propose();
         if (!Parts.Proposals.IsPaused)
             Parts.Reads.AskHeld(_core);
-        Parts.Reads.Ask(_core);
+        Parts.Reads.Ask(_core, lacksSpace: _services.Space.IsLow || Parts.Reports.LackOfSpace is not null);
         Parts.Lease.Publish();
         while (_core.HasEffects)
         {

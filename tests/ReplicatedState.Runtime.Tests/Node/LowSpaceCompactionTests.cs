@@ -79,6 +79,26 @@ public sealed class LowSpaceCompactionTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Fact]
+    public void A_follower_whose_disk_stalls_does_not_keep_its_leader_from_making_room()
+    {
+        TestCluster cluster = SmallDisks.Formed(3, TestCluster.Raft with { SnapshotThreshold = 100, TrailingLogs = 10_000 });
+        TestNode leader = cluster.Leader;
+        TestNode stalled = cluster.Nodes.First(node => node != leader);
+
+        StalledFollowerTests.DuringASync(cluster, stalled, () =>
+        {
+            TestCall[] calls = [.. Enumerable.Range(0, 300).Select(_ => leader.Command(Tally.Add("a", 1)))];
+            cluster.RunUntil(() => calls.All(call => call.IsComplete) && leader.Group()!.SnapshotIndex > 100);
+            cluster.RunFor(5000);
+            leader.Space.Free = 999;
+            cluster.RunUntil(() => leader.Group()!.FirstIndex > 100);
+        });
+
+        leader.Space.Free = 20_000;
+        cluster.AssertReplicasBecomeEqual();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -63,11 +63,14 @@ public sealed class LowSpaceReplicationTests
         Assert.Equal(ReplyStatus.Ok, write.Status);
     }
 
-    [Fact]
-    public void Where_no_voter_has_space_leadership_stays_and_queries_are_answered()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Where_no_voter_has_space_leadership_stays_and_queries_are_answered(bool readIndex)
     {
         TestCluster cluster = SmallDisks.Formed(3);
         TestNode leader = cluster.Leader;
+        leader.Running!.Adjust(leader.Options with { Advanced = leader.Options.Advanced with { ReadIndex = readIndex } });
         foreach (TestNode node in cluster.Nodes)
             node.Space.Free = 999;
         cluster.RunUntil(() => cluster.Nodes.All(node => node.Running!.Status.IsSpaceLow));
@@ -78,6 +81,27 @@ public sealed class LowSpaceReplicationTests
         TestCall read = leader.Query(Tally.TotalOf("a"));
         cluster.RunUntil(() => read.IsComplete);
         Assert.Equal(ReplyStatus.Ok, read.Status);
+    }
+
+    [Fact]
+    public void Where_no_voter_has_space_a_change_of_the_records_is_not_appended_again_and_again()
+    {
+        TestCluster cluster = SmallDisks.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads("system"));
+        TestNode changed = cluster.Nodes.First(node => node != leader);
+        cluster.Nodes.ForEach(static node => node.Space.Free = 999);
+        cluster.RunFor(5000);
+        changed.Kill();
+        changed.Options = changed.Options with { Labels = [new("zone", "east")] };
+        changed.Start();
+        cluster.RunFor(5000);
+        ulong last = leader.Group("system")!.LastIndex;
+
+        cluster.RunFor(30_000);
+
+        Assert.Equal(last, leader.Group("system")!.LastIndex);
+        cluster.Nodes.ForEach(static node => node.Space.Free = 20_000);
+        cluster.RunUntil(() => leader.Running!.RunningParts.View.State.MemberNamed(changed.Name)!.Labels.ContainsKey("zone"));
     }
 
     [Fact]

@@ -167,7 +167,7 @@ public sealed class StalledFollowerTests
     }
 
     /// <summary>Runs steps of the whole cluster within one sync of a node. Unlike a held actor, that node knows of its stall.</summary>
-    private static void DuringASync(TestCluster cluster, TestNode stalled, Action steps)
+    internal static void DuringASync(TestCluster cluster, TestNode stalled, Action steps)
     {
         Exception? failure = null;
         stalled.Store.Syncing = () =>

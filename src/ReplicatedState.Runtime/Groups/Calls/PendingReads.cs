@@ -66,11 +66,14 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     }
 
     /// <summary>Asks the leader about all queries that have arrived, with contexts that were never used before.</summary>
-    public void Ask(RaftCore core)
+    /// <param name="core">The group's core.</param>
+    /// <param name="lacksSpace">Whether no entry can be stored. A leader then confirms by heartbeats, whatever is configured.</param>
+    public void Ask(RaftCore core, bool lacksSpace)
     {
-        bool byEntry = !node.Options.Advanced.ReadIndex;
+        bool readIndex = node.Options.Advanced.ReadIndex;
+        bool byEntry = !readIndex && !(lacksSpace && core.Role == RaftRole.Leader);
         Ask(core, ref _byQuorum, ReadMode.Linearizable, byEntry);
-        Ask(core, ref _byLease, ReadMode.Lease, byEntry);
+        Ask(core, ref _byLease, readIndex ? ReadMode.Lease : ReadMode.Linearizable, byEntry);
 
         // Only a leader can confirm a read by an entry, and followers have to answer these.
         Ask(core, ref _bound, ReadMode.Linearizable, byEntry: false);

@@ -299,8 +299,8 @@ internal sealed class Proposals(
     {
         foreach ((EntryKind kind, byte[] payload) in _own)
         {
-            // If the entry is dropped here, the leader proposes it again as long as it is missing.
-            if (machine.HaltReason is null)
+            // If the entry is dropped here, the leader proposes it again as long as it is missing. Such copies must not fill the disk.
+            if (machine.HaltReason is null && (kind != EntryKind.Command || reports.LackOfSpace is null))
                 core.Propose([new ProposalData(kind, Payload.Of(payload))]);
         }
 

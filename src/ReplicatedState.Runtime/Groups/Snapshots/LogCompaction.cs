@@ -98,8 +98,8 @@ internal sealed class LogCompaction(
         (ulong target, bool isHeldForRestart) = (unheld, false);
         foreach (RaftId member in core.Status.Configuration.Members())
         {
-            // A member without space takes no entries, so a leader that kept them for it would never make room.
-            if (core.ProgressOf(member) is not { } progress || (space.IsLow && reports.LacksSpace(member, core.Clock.MonotonicMs)))
+            // A member whose disk is full or stalls takes no entries, so a leader that kept them for it would never make room.
+            if (core.ProgressOf(member) is not { } progress || (space.IsLow && !reports.TakesEntries(member, core.Clock.MonotonicMs)))
                 continue;
 
             // A member that is sent a snapshot needs the entries behind it. Without them it would need another snapshot, again and again.
