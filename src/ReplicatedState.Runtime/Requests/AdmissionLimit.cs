@@ -28,11 +28,12 @@ internal sealed class AdmissionLimit(int callsMax, long bytesMax)
     /// <summary>Admits a call; false if the limit is reached.</summary>
     /// <param name="kind">The call's kind.</param>
     /// <param name="ofGroup">Counts the calls of its group, without watches.</param>
-    public bool TryEnter(RequestKind kind, ref int ofGroup)
+    /// <param name="isExempt">Whether the call is only counted: clients must not shut out a backup or an upgrade.</param>
+    public bool TryEnter(RequestKind kind, ref int ofGroup, bool isExempt = false)
     {
         // A slow machine can hold all places, so groups with few calls share a reserve beyond them.
         bool hasFew = kind != RequestKind.Watch && Interlocked.Increment(ref ofGroup) <= callsMax / 64;
-        if (Interlocked.Increment(ref CountOf(kind)) - callsMax <= (hasFew ? callsMax / 8 : 0))
+        if (Interlocked.Increment(ref CountOf(kind)) - callsMax <= (hasFew ? callsMax / 8 : 0) || isExempt)
             return true;
         Leave(kind, ref ofGroup);
         return false;

@@ -1,5 +1,6 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Events;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
@@ -77,7 +78,7 @@ public sealed class WatchTests
     }
 
     [Fact]
-    public void Waiting_watches_have_a_limit_of_their_own_and_leave_room_for_commands()
+    public void Waiting_watches_have_a_limit_of_their_own_and_leave_room_for_commands_and_backups()
     {
         var cluster = new TestCluster(1);
         TestNode node = cluster.Nodes[0];
@@ -88,6 +89,9 @@ public sealed class WatchTests
         TestCall[] watches = [.. Enumerable.Range(0, 5).Select(_ => node.Watch(Tally.TextEvent, now))];
 
         Assert.Equal((ReplyStatus.Overloaded, "4 watches are under way on this node."), (watches[4].Status, watches[4].Message));
+        Task<ulong> barrier = ReadBarrier.PassAsync(node.Running!, TestCluster.Machine, long.MaxValue);
+        cluster.RunUntil(() => barrier.IsCompleted);
+        Assert.True(barrier.IsCompletedSuccessfully, "A backup couldn't begin.");
         Emit(cluster, "a");
         cluster.RunUntil(() => watches.All(watch => watch.IsComplete), withinMs: 500);
         Assert.All(watches[..4], watch => Assert.Equal(["a0"], watch.Events.Texts));

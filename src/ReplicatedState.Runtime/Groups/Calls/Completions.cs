@@ -37,7 +37,7 @@ internal sealed class Completions(
     {
         request.ArrivedUs = node.Clock.MonotonicUs;
         telemetry.Begin(request);
-        if (admission.TryEnter(request.Kind, ref _calls))
+        if (admission.TryEnter(request.Kind, ref _calls, isExempt: request.IsBoundToReplica))
             return true;
         Count(request, new NodeReply { Status = ReplyStatus.Overloaded });
         return false;
