@@ -106,19 +106,19 @@ public sealed partial class RaftCore
             && peer.State == ProgressState.Replicate
             && (peer.KeepsUp || peer.Match + (ulong)AppendEntriesMax >= _log.Last.Index);
         peer.HealthyChecks = isHealthy ? Math.Min(peer.HealthyChecks + 1, HealthyChecksMax) : 0;
+        peer.PreferredChecks = peer.Priority > _config.Priority ? Math.Min(peer.PreferredChecks + 1, peer.HealthyChecks) : 0;
     }
 
     /// <summary>Transfers leadership if a voter of higher priority has been healthy for long enough.</summary>
     private void TransferToBetterVoter()
     {
-        Progress? successor = BestVoter(static (core, peer) =>
-            peer.Priority > core._config.Priority && peer.HealthyChecks >= core._healthyChecksNeeded);
+        Progress? successor = BestVoter(static (core, peer) => peer.PreferredChecks >= core._healthyChecksNeeded);
         if (successor is null)
             return;
         // If the transfer fails, the voter wasn't as healthy as it seemed. The next transfer needs twice as many checks, so that proposals
         // aren't refused again and again.
         _healthyChecksNeeded = Math.Min(_healthyChecksNeeded * 2, HealthyChecksMax);
-        successor.HealthyChecks = 0;
+        successor.HealthyChecks = successor.PreferredChecks = 0;
         StartTransfer(successor.Id);
     }
 

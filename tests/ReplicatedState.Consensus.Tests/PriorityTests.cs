@@ -21,6 +21,22 @@ public sealed class PriorityTests
     }
 
     [Fact]
+    public void The_time_in_which_a_voter_waived_its_priority_does_not_count_as_healthy()
+    {
+        TestCluster cluster = Preferring3();
+        cluster[3].Core.WaivesPriority = true;
+        TestNode first = cluster.Elect(1);
+        cluster.Tick(100);
+
+        cluster[3].Core.WaivesPriority = false;
+        cluster.Tick(25);
+        Assert.True(first.IsLeader);
+
+        cluster.Tick(10);
+        Assert.True(cluster[3].IsLeader);
+    }
+
+    [Fact]
     public void With_equal_priorities_leadership_is_not_transferred()
     {
         var cluster = new TestCluster(3, config => config with { Priority = 7 });

@@ -70,6 +70,9 @@ internal sealed class Progress(RaftId id, CoreConfig config)
     /// <summary>In how many quorum checks in a row the member had answered and kept up.</summary>
     public int HealthyChecks { get; set; }
 
+    /// <summary>In how many of those, in a row, it had a higher priority than the leader. It waives that while it has trouble.</summary>
+    public int PreferredChecks { get; set; }
+
     /// <summary>
     /// Whether the member reported that it holds less than <see cref="Match"/>. Then its acknowledgements don't count, and it gets only
     /// heartbeats.
@@ -102,7 +105,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         HeardSentAtMs = 0;
         PromiseMs = 0;
         Priority = 0;
-        HealthyChecks = 0;
+        HealthyChecks = PreferredChecks = 0;
         KeepsUp = false;
         HasLostEntries = false;
         Inflight.Clear();
@@ -116,7 +119,7 @@ internal sealed class Progress(RaftId id, CoreConfig config)
         RecentlyActive = _wasActiveBefore = false;
         HeardSentAtMs = 0;
         PromiseMs = 0;
-        HealthyChecks = 0;
+        HealthyChecks = PreferredChecks = 0;
     }
 
     /// <summary>Ends the period between two quorum checks.</summary>

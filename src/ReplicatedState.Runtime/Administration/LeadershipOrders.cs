@@ -40,7 +40,8 @@ internal sealed class LeadershipOrders(NodeContext node, ClusterView view, Super
         {
             Kind = GroupOperationKind.TransferLeadership,
             Machine = replica.Description.Name,
-            Target = target
+            Target = target,
+            NeedsReadySuccessor = true
         }));
         return null;
     }

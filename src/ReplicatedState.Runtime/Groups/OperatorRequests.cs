@@ -51,7 +51,7 @@ internal sealed class OperatorRequests(
             GroupOperationKind.Snapshot =>
                 capture.TryRequest(isOrdered: true) ? null : "There is nothing new to take a snapshot of, or one is being taken.",
             GroupOperationKind.CompareStates => comparison.OrderStateHash(),
-            GroupOperationKind.TransferLeadership => succession.TransferTo(operation.Target, out isPassing),
+            GroupOperationKind.TransferLeadership => succession.TransferTo(operation.Target, operation.NeedsReadySuccessor, out isPassing),
             _ => $"There is no operation {operation.Kind}.",
         };
         operation.IsRefusalPassing = isPassing;

@@ -37,6 +37,9 @@ public abstract class GroupOperation
     /// <summary>TryVersion: the machine version.</summary>
     public int Version { get; init; }
 
+    /// <summary>Whether a transfer is refused, rather than made to a voter that might not serve at once.</summary>
+    internal bool NeedsReadySuccessor { get; init; }
+
     /// <summary>Whether the refusal may end by itself within a few heartbeats. Set before the answer.</summary>
     internal bool IsRefusalPassing { get; set; }
 

@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Groups;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Tests.Recovery;
@@ -95,6 +96,83 @@ public sealed class LaggingSuccessorTests
         cluster.RunFor(3000);
 
         Assert.Equal((allRestore, allRestore ? term : term + 1), (restoring.Leads(), cluster.Leader.Group()!.Term));
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void A_leader_that_replays_its_log_yields_only_to_a_voter_that_has_applied_it(bool allReplay, bool isBusy)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode replaying = cluster.Nodes.First(static node => !node.Leads());
+        TestNode[] restarted = allReplay ? [.. cluster.Nodes] : [replaying];
+        cluster.Run(Tally.Add("a", 1));
+        foreach (TestNode node in restarted)
+        {
+            node.Kill();
+            node.Actors.Hold(static name => name == "apply 1");
+            node.Start();
+        }
+
+        cluster.RunFor(3000);
+        if (!replaying.Leads())
+        {
+            cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Succession
+                .TransferTo(replaying.Running!.Status.Identity!.RaftId, "it would have won an election");
+        }
+
+        cluster.RunUntil(() => replaying.Leads());
+        ulong term = replaying.Group()!.Term;
+
+        for (int step = 0; step < 600; step++)
+        {
+            if (isBusy && replaying.Leads())
+                replaying.Command(Tally.Add("a", 1));
+            cluster.RunFor(5);
+        }
+
+        Assert.Equal((allReplay, allReplay ? term : term + 1), (replaying.Leads(), cluster.Leader.Group()!.Term));
+    }
+
+    [Theory]
+    [InlineData(false, "hasn't applied its log")]
+    [InlineData(true, "drained")]
+    public void A_stepdown_is_refused_if_the_only_other_voter_would_not_serve(bool isDrained, string reason)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != leader)];
+        followers[0].Kill();
+        if (isDrained)
+            new ClusterAdmin(followers[1].Running!).SetDrained(true);
+        else
+            Delay(cluster, followers[1]);
+        cluster.RunFor(2000);
+        ulong term = leader.Group()!.Term;
+
+        TestNode.Order order = leader.Administer(AdministrationAction.TransferLeadership, group: TestCluster.Machine);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.StartsWith($"'{followers[1].Name}' can't take over", order.Outcome!.Message, StringComparison.Ordinal);
+        Assert.Contains(reason, order.Outcome.Message, StringComparison.Ordinal);
+        Assert.Equal((true, term), (leader.Leads(), leader.Group()!.Term));
+    }
+
+    [Fact]
+    public void A_transfer_to_a_lagging_voter_is_refused_by_a_leader_that_was_just_elected()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode first = cluster.Leader;
+        TestNode[] followers = [.. cluster.Nodes.Where(node => node != first)];
+        Delay(cluster, followers[0]);
+        cluster.RunFor(2000);
+        first.Carry(GroupOperationKind.TransferLeadership, followers[1].Name);
+        cluster.RunUntil(() => followers[1].Leads());
+
+        AdministrationOutcome refused = Transfer(cluster, followers[0]);
+
+        Assert.Contains("hasn't applied its log", refused.Message, StringComparison.Ordinal);
     }
 
     private static void Delay(TestCluster cluster, TestNode node)

@@ -107,8 +107,9 @@ internal sealed class Succession(
 
     /// <summary>Transfers leadership for an operator. Returns null, or why that isn't possible.</summary>
     /// <param name="targetName">The new leader's name; null for the member that is closest.</param>
+    /// <param name="mustBeReady">Whether only a voter that is known to serve at once will do.</param>
     /// <param name="isPassing">Whether the refusal may end by itself within a few heartbeats.</param>
-    public string? TransferTo(string? targetName, out bool isPassing)
+    public string? TransferTo(string? targetName, bool mustBeReady, out bool isPassing)
     {
         const string Reason = "an operator asked for it";
         isPassing = false;
@@ -117,7 +118,7 @@ internal sealed class Succession(
         if (targetName is null && AnyVoterStays() && !core.Status.Configuration.Voters.Any(IsTrustedSuccessor))
             return "The other voters that answer are halted or in quarantine.";
         if (targetName is null)
-            return HandOver(Reason) ? null : WhyNoSuccessor(out isPassing);
+            return (mustBeReady ? Note(StepDown(IsReady), Reason) : HandOver(Reason)) ? null : WhyNoSuccessor(out isPassing);
         RaftId target = view.State.MemberNamed(targetName)?.Id ?? RaftId.None;
         if (target.IsNone)
             return $"The cluster has no member '{targetName}'.";
@@ -126,7 +127,7 @@ internal sealed class Succession(
         if (!core.Status.Configuration.IsVoter(target))
             return $"'{targetName}' is no voter of the group.";
         string? unfit = WhyUnfit(target);
-        if ((unfit ?? WhyNotReady(target)) is { } trouble)
+        if ((unfit ?? WhyNotReady(target, mustBeReady)) is { } trouble)
         {
             isPassing = unfit is null or Refusals.Stopping or Refusals.Stalled; // the report of a stop outlasts a quick restart
             return $"'{targetName}' can't take over: {trouble}";
@@ -218,14 +219,22 @@ internal sealed class Succession(
 
     private string WhyNoSuccessor(out bool isPassing)
     {
-        RaftId stalled = core.Status.Configuration.Voters.FirstOrDefault(voter => Stays(voter) && !CanCampaign(voter));
-        isPassing = !stalled.IsNone;
-        return isPassing ? $"'{view.NameOf(stalled)}' can't take over: {Refusals.Stalled}" : "No other voter is near enough to take over.";
+        string[] obstacles = [.. core.Status.Configuration.Voters
+            .Where(voter => voter != node.Identity.RaftId && Stays(voter))
+            .Select(voter => $"'{view.NameOf(voter)}' can't take over: "
+                + (WhyUnfit(voter) ?? WhyNotReady(voter, mustBeReady: true) ?? "it doesn't answer."))];
+        isPassing = obstacles.Length > 0;
+        return isPassing ? string.Join(' ', obstacles) : "No other voter is near enough to take over.";
     }
 
-    private string? WhyNotReady(RaftId member) =>
+    private bool IsReady(RaftId voter) =>
+        IsFit(voter, mustTakeEntries: true, core.Clock.MonotonicMs) && WhyNotReady(voter, mustBeReady: true) is null;
+
+    /// <summary>A new leader knows of no lag until the member has answered a heartbeat.</summary>
+    private string? WhyNotReady(RaftId member, bool mustBeReady) =>
         !IsConnected(member) ? "it doesn't answer."
-        : _graveLag.Lags(member) ? "it hasn't applied its log, or doesn't answer. Try again when it has caught up."
+        : _graveLag.Lags(member) || (mustBeReady && !HasReports(core.Clock.MonotonicMs) && !_graveLag.KeepsUp(member))
+            ? "it hasn't applied its log, or doesn't answer. Try again when it has caught up."
         : null;
 
     private bool Leaves(RaftId voter) =>

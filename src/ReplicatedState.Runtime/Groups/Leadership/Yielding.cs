@@ -33,7 +33,6 @@ internal sealed class Yielding(
 
     private const string DiskIsFull = "its disk is nearly full";
     private const string DiskStalls = "its disk stalls";
-    private const string Restores = "it is still reading its snapshot";
     private readonly PriorityWaiver _waiver = new(4L * node.Options.Raft.ElectionTimeoutMaxMs);
     private long _suspendedUntilMs = long.MinValue;
     private long _nextWhereHungMs = long.MaxValue;
@@ -72,9 +71,7 @@ internal sealed class Yielding(
         TakeOverFromOutdated(nowMs);
         if (IsDue(machine.WhyHalted is not null, ref _nextWhereHaltedMs, nowMs))
             succession.TransferToFit("its machine is halted", mustTakeEntries: false, nowMs);
-        if (IsDue(installation.Reading is not null, ref _nextWhileRestoringMs, nowMs)
-            && !succession.TransferToApplied(installation.Reading!.Value, Restores, nowMs))
-            succession.TransferToDrained(Restores, installation.Reading!.Value, nowMs);
+        YieldWhileRestoring(nowMs);
     }
 
     /// <summary>Whether past trouble keeps the priority from counting. No status shows that, so it is logged.</summary>
@@ -117,6 +114,17 @@ internal sealed class Yielding(
             && (succession.TransferToFit(DiskStalls, mustTakeEntries: true, nowMs)
                 || succession.TransferToDrained(DiskStalls, _durable + 1, nowMs)))
             _waiver.OnYield(nowMs);
+    }
+
+    /// <summary>A node that has restarted can win an election before it has its state, and then answers no calls.</summary>
+    private void YieldWhileRestoring(long nowMs)
+    {
+        ulong? awaited = installation.Reading ?? (machine.HaltReason is null ? catchingUp.Awaited : null);
+        if (!IsDue(awaited is not null, ref _nextWhileRestoringMs, nowMs))
+            return;
+        string reason = installation.Reading is null ? "it is still replaying its log" : "it is still reading its snapshot";
+        if (!succession.TransferToApplied(awaited!.Value, reason, nowMs))
+            succession.TransferToDrained(reason, awaited.Value, nowMs);
     }
 
     /// <summary>
