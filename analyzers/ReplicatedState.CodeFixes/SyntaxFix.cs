@@ -86,10 +86,19 @@ public abstract class SyntaxFix : CodeFixProvider
             <= Errors(finding.Model, member);
 
         static IEnumerable<SyntaxNode> Members(SyntaxNode root) => root.DescendantNodes().OfType<MemberDeclarationSyntax>();
-
-        static int Errors(SemanticModel model, SyntaxNode member) =>
-            model.GetDiagnostics(member.Span).Count(static diagnostic => diagnostic.DefaultSeverity == DiagnosticSeverity.Error);
     }
+
+    /// <summary>Whether the whole file has no more errors afterwards, for a rewrite of a declaration.</summary>
+    private protected static bool FileCompiles(Finding finding, CompilationUnitSyntax rewritten)
+    {
+        SyntaxTree before = finding.Model.SyntaxTree;
+        SyntaxTree after = before.WithChangedText(rewritten.GetText());
+        return Errors(finding.Model.Compilation.ReplaceSyntaxTree(before, after).GetSemanticModel(after), after.GetRoot())
+            <= Errors(finding.Model, finding.Root);
+    }
+
+    private static int Errors(SemanticModel model, SyntaxNode part) =>
+        model.GetDiagnostics(part.Span).Count(static diagnostic => diagnostic.DefaultSeverity == DiagnosticSeverity.Error);
 
     private static SyntaxNode NodeOf(SyntaxNode root, Diagnostic diagnostic) =>
         root.FindNode(diagnostic.Location.SourceSpan, getInnermostNodeForTie: true);

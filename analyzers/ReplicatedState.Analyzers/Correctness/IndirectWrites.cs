@@ -113,6 +113,8 @@ internal sealed class IndirectWrites(SourceValues source)
             IArrayElementReferenceOperation slice when StateWrites.IsSlice(slice) => isElement ? Next(slice.ArrayReference, true) : null,
             IArrayElementReferenceOperation element => Next(element.ArrayReference, true),
             IImplicitIndexerReferenceOperation { Argument.Type.Name: "Index" } element => Next(element.Instance, true),
+            ICoalesceOperation choice => Either(choice.Value, choice.WhenNull),
+            IConditionalOperation choice => Either(choice.WhenTrue, choice.WhenFalse),
             IConditionalAccessInstanceOperation instance => Next(MachineMembers.Accessed(instance), isElement),
             ILocalReferenceOperation { Local: { } local } when !body.IsAssigned(local) =>
                 body.ValueOf(local) is { } value ? Next(value, isElement)
@@ -134,5 +136,9 @@ internal sealed class IndirectWrites(SourceValues source)
         };
 
         ISymbol? Next(IOperation? holder, bool isOfElement) => RootOf(holder, body, isOfElement, depth + 1);
+
+        // A choice doubles the paths, so it counts for several steps.
+        ISymbol? Either(IOperation one, IOperation? other) =>
+            RootOf(one, body, isElement, depth + 4) ?? RootOf(other, body, isElement, depth + 4);
     }
 }

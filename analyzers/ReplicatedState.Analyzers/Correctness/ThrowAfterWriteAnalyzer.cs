@@ -25,13 +25,19 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
     {
         context.ConfigureGeneratedCodeAnalysis(GeneratedCodeAnalysisFlags.None);
         context.EnableConcurrentExecution();
-        context.RegisterOperationBlockAction(Analyze);
+        context.RegisterCompilationStartAction(static start =>
+        {
+            var source = new SourceValues(start.Compilation);
+            start.RegisterOperationBlockAction(block => Analyze(block, source));
+        });
     }
 
-    private static void Analyze(OperationBlockAnalysisContext context)
+    private static void Analyze(OperationBlockAnalysisContext context, SourceValues source)
     {
         if (!context.OwningSymbol.HasAttribute(KnownNames.CommandAttribute))
             return;
+        ILookup<Location, ISymbol> found = new IndirectWrites(source).In(context.OwningSymbol)
+            .ToLookup(static write => write.Location, static write => write.Member);
         foreach (IOperation block in context.OperationBlocks.Where(static block => block.Kind != OperationKind.Attribute))
         {
             var body = new Body(context.OwningSymbol, block);
@@ -39,7 +45,7 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
             var ends = new List<IOperation>();
             foreach (IOperation operation in block.DescendantsAndSelf())
             {
-                if (StateWrites.MemberChangedBy(operation, body) is { } member)
+                if ((StateWrites.MemberChangedBy(operation, body) ?? ChangedAfterSearch(operation, found)) is { } member)
                     writes.Add((operation.Parent is IAssignmentOperation assignment ? assignment : operation, member));
                 else if (operation is IThrowOperation { Exception: not null }
                     || operation is IInvocationOperation call && Rejects(call.TargetMethod, context.CancellationToken))
@@ -54,6 +60,12 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
             }
         }
     }
+
+    /// <summary>The application's methods don't count, because they may check before they write, or report that they haven't.</summary>
+    private static ISymbol? ChangedAfterSearch(IOperation operation, ILookup<Location, ISymbol> found) =>
+        (operation is IInvocationOperation call ? StateWrites.IsMutator(call) : StateWrites.IsTarget(operation))
+            ? found[operation.Syntax.GetLocation()].FirstOrDefault()
+            : null;
 
     /// <summary>
     /// Whether a write always happens before a throw: it ends before the throw, in a block that contains the throw, and isn't a part of the

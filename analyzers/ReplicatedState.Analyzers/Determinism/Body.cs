@@ -13,6 +13,7 @@ internal sealed class Body
     private readonly Dictionary<ILocalSymbol, IOperation> _copied = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _sorted = new(SymbolEqualityComparer.Default);
     private readonly List<(ILocalSymbol Local, IOperation Assignment)> _copies = [];
+    private readonly List<(ILocalSymbol Local, IOperation Assignment)> _created = [];
     private readonly HashSet<ISymbol> _assigned = new(SymbolEqualityComparer.Default);
 
     public Body(ISymbol owner, IOperation block, SourceValues? source = null)
@@ -38,6 +39,8 @@ internal sealed class Body
                         replaced.Add(target.Local);
                     if (IsCopyOf(target.Local, assignment.Value))
                         _copies.Add((target.Local, assignment));
+                    else if (Unwrap(assignment.Value) is IObjectCreationOperation or ICollectionExpressionOperation)
+                        _created.Add((target.Local, assignment));
                     break;
                 case ISimpleAssignmentOperation { Target: IParameterReferenceOperation target }:
                     _assigned.Add(target.Parameter);
@@ -105,11 +108,10 @@ internal sealed class Body
     public bool IsAssigned(ISymbol variable) => _assigned.Contains(variable);
 
     /// <summary>Whether a variable has got a copy of its own value before this use, in the same or an enclosing block.</summary>
-    public bool HoldsCopy(ILocalReferenceOperation use) => _copies.Exists(copy =>
-        SymbolEqualityComparer.Default.Equals(copy.Local, use.Local)
-        && copy.Assignment.Syntax.Span.End <= use.Syntax.SpanStart
-        && copy.Assignment.Parent?.Parent is IBlockOperation block
-        && block.Syntax.Span.Contains(use.Syntax.Span));
+    public bool HoldsCopy(ILocalReferenceOperation use) => _copies.Exists(copy => Precedes(copy.Local, copy.Assignment, use));
+
+    /// <summary>Like <see cref="HoldsCopy"/>, for a new object that shares nothing with the variable's earlier value.</summary>
+    public bool HoldsNewObject(ILocalReferenceOperation use) => _created.Exists(made => Precedes(made.Local, made.Assignment, use));
 
     /// <summary>The object from which a loop variable was taken, or a variable that a call such as TryGetValue sets.</summary>
     public IOperation? SourceOf(ILocalSymbol local) => _sources.TryGetValue(local, out IOperation? source) ? source : null;
@@ -149,9 +151,15 @@ internal sealed class Body
         _ => (pattern as IRecursivePatternOperation)?.DeclaredSymbol,
     };
 
+    private static bool Precedes(ILocalSymbol assigned, IOperation assignment, ILocalReferenceOperation use) =>
+        SymbolEqualityComparer.Default.Equals(assigned, use.Local)
+        && assignment.Syntax.Span.End <= use.Syntax.SpanStart
+        && assignment.Parent?.Parent is IBlockOperation block
+        && block.Syntax.Span.Contains(use.Syntax.Span);
+
     private static bool IsCopyOf(ILocalSymbol local, IOperation value) =>
         Unwrap(value) is ICollectionExpressionOperation or IObjectCreationOperation or IWithOperation
-            or IInvocationOperation { TargetMethod.Name: "ToArray" or "ToList" }
+            or IInvocationOperation { TargetMethod.Name: "ToArray" or "ToList" or "ToHashSet" or "ToDictionary" or "Clone" or "Copy" }
         && value.Descendants().OfType<ILocalReferenceOperation>().Any(used => SymbolEqualityComparer.Default.Equals(used.Local, local));
 
     private void NoteSort(IInvocationOperation call)

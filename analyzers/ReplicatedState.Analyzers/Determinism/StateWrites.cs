@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
 
@@ -69,6 +70,11 @@ internal static class StateWrites
 
     private static bool HasObjects(IOperation array) => array.Type is IArrayTypeSymbol { ElementType.IsReferenceType: true };
 
+    private static bool ReturnsCopy(ISymbol member) => member.DeclaringSyntaxReferences.Any(static reference =>
+        (reference.GetSyntax() as PropertyDeclarationSyntax)?.ExpressionBody?.Expression
+            is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
+            or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });
+
     /// <summary>Whether an array is indexed by a range, which copies it.</summary>
     public static bool IsSlice(IArrayElementReferenceOperation element) => element.Indices[0].Type?.Name == "Range";
 
@@ -85,12 +91,14 @@ internal static class StateWrites
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(attribute))
                         return member.Member;
+                    if (!isInElement && ReturnsCopy(member.Member))
+                        return null;
                     (operation, isInElement) = (member.Instance, true);
                     break;
                 case IArrayElementReferenceOperation element when !IsSlice(element) || (isInElement && HasObjects(element)):
                     operation = element.ArrayReference;
                     break;
-                case ILocalReferenceOperation { Local: { } local, Type.IsReferenceType: true }:
+                case ILocalReferenceOperation { Local: { } local, Type.IsReferenceType: true } use when !body.HoldsNewObject(use):
                     operation = body.ValueOf(local) ?? body.SourceOf(local);
                     break;
                 case IInvocationOperation { Instance: { } instance } element

@@ -29,8 +29,9 @@ public sealed class DeclareComparerFix : SyntaxFix
             } initializer)
             yield break;
         ExpressionSyntax made = SyntaxFactory.ParseExpression($"new({comparer})").WithTriviaFrom(initializer.Value);
-        yield return new Rewrite(
-            $"Use {comparer} in the declaration", finding.Root.ReplaceNode(initializer.Value, made), nameof(DeclareComparerFix));
+        CompilationUnitSyntax rewritten = finding.Root.ReplaceNode(initializer.Value, made);
+        if (FileCompiles(finding, rewritten))
+            yield return new Rewrite($"Use {comparer} in the declaration", rewritten, nameof(DeclareComparerFix));
     }
 
     private static bool IsComparer(ITypeSymbol? type) =>

@@ -27,6 +27,7 @@ public sealed class OrderCollectionFix : SyntaxFix
             yield break;
         foreach (ISymbol member in finding.Node.DescendantNodesAndSelf()
             .OfType<SimpleNameSyntax>()
+            .Where(static name => !IsLookedUp(name))
             .Select(name => finding.Model.GetSymbolInfo(name).Symbol)
             .Where(static symbol => symbol is IFieldSymbol or IPropertySymbol)
             .OfType<ISymbol>())
@@ -36,16 +37,50 @@ public sealed class OrderCollectionFix : SyntaxFix
                 || MemberDeclarations.Find(finding.Root, member) is not { } declaration
                 || MemberDeclarations.TypeOf(declaration) is not GenericNameSyntax written)
                 continue;
+            if (IsChangedInItsLoop(finding, member))
+                yield break;
             bool isMap = type.Name == "Dictionary";
             if (HasOrder(type.TypeArguments[0])
                 && Changed(
-                    finding.Root, declaration, written, isMap ? "SortedDictionary" : "SortedSet", type.TypeArguments[0]) is { } sorted)
+                    finding.Root, declaration, written, isMap ? "SortedDictionary" : "SortedSet", type.TypeArguments[0]) is { } sorted
+                && FileCompiles(finding, sorted))
                 yield return new Rewrite($"Keep '{member.Name}' sorted: {(isMap ? "SortedDictionary" : "SortedSet")}", sorted, "Sorted");
-            if (isMap && Changed(finding.Root, declaration, written, "OrderedDictionary", key: null) is { } ordered)
+            if (isMap && Changed(finding.Root, declaration, written, "OrderedDictionary", key: null) is { } ordered
+                && FileCompiles(finding, ordered))
                 yield return new Rewrite($"Keep '{member.Name}' in the order of insertion: OrderedDictionary", ordered, "Ordered");
             yield break;
         }
     }
+
+    /// <summary>In <c>_groups[name].First()</c>, the collection without an order is the element.</summary>
+    private static bool IsLookedUp(SimpleNameSyntax name) => Whole(name).Parent
+        is ElementAccessExpressionSyntax or MemberAccessExpressionSyntax { Name.Identifier.Text: "GetValueOrDefault" };
+
+    /// <summary>A hash table lets its loop remove elements and replace values. The ordered collections throw then.</summary>
+    private static bool IsChangedInItsLoop(Finding finding, ISymbol member)
+    {
+        return finding.Root.DescendantNodes().OfType<CommonForEachStatementSyntax>().Any(loop =>
+            loop.Expression is not InvocationExpressionSyntax
+            {
+                Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" },
+            }
+            && Uses(loop.Expression).Any()
+            && Uses(loop.Statement).Any(static use => use.Parent switch
+            {
+                MemberAccessExpressionSyntax call => call.Name.Identifier.Text is "Remove" or "RemoveWhere" or "Clear",
+                ElementAccessExpressionSyntax { Parent: AssignmentExpressionSyntax assignment } element => assignment.Left == element,
+                var other => other is ElementAccessExpressionSyntax { Parent: PrefixUnaryExpressionSyntax or PostfixUnaryExpressionSyntax },
+            }));
+
+        IEnumerable<SyntaxNode> Uses(SyntaxNode code) => code.DescendantNodesAndSelf()
+            .OfType<SimpleNameSyntax>()
+            .Where(name => SymbolEqualityComparer.Default.Equals(finding.Model.GetSymbolInfo(name).Symbol, member))
+            .Select(Whole);
+    }
+
+    /// <summary>A member's name with the object before it.</summary>
+    private static SyntaxNode Whole(SimpleNameSyntax name) =>
+        name.Parent is MemberAccessExpressionSyntax access && access.Name == name ? access : name;
 
     /// <summary>
     /// A sorted collection merges keys that compare as equal. A tuple compares its strings by a culture, and an application's type may

@@ -57,6 +57,24 @@ public sealed class DeterminismFixTests
         FixesAsync(new DeterminismAnalyzer(), new OrderCollectionFix(), title, before, after);
 
     [Theory]
+    [InlineData("[State] Dictionary<int, long> _t = []; [Command] public int Do() { foreach (var p in _t) { _t.Remove(p.Key); "
+        + "if (p.Value > 0) return p.Key; } return 0; }")]
+    [InlineData("[State] Dictionary<int, long> _t = []; [Command] public int Do() => _t.First().Key; "
+        + "[Command] public void Age() { foreach (int key in _t.Keys) this._t[key]++; }")]
+    [InlineData("[State] Dictionary<int, HashSet<int>> _t = []; [Command] public int Do() => _t[0].First();")]
+    [InlineData("[State] HashSet<int> _t = []; [Command] public int Do() => _t.First(); "
+        + "[Command] public void Reset() => _t = new HashSet<int>();")]
+    public Task A_collection_stays_if_another_would_throw_or_not_compile_or_not_help(string members) =>
+        FixesAsync(new DeterminismAnalyzer(), new OrderCollectionFix(), "", members, members);
+
+    [Theory]
+    [InlineData("SortedSet<int> _top = []; [Command] public void Do() { var c = Comparer<int>.Create((a, b) => b - a); _top = new(c); }")]
+    [InlineData("SortedSet<int> _top = []; [State] int _sign; "
+        + "[Command] public void Do() { _top = new(Comparer<int>.Create((a, b) => _sign * (b - a))); }")]
+    public Task A_comparer_that_the_declaration_can_not_see_is_not_moved(string members) =>
+        FixesAsync(new DeterminismAnalyzer(), new DeclareComparerFix(), "", $"[State] {members}", $"[State] {members}");
+
+    [Theory]
     [InlineData(
         "",
         "[State] private int _a; [Command] public void Do()\n    {\n        lock (this)\n        {\n            _a++;\n"

@@ -37,6 +37,7 @@ public sealed class CallbackTests
     [InlineData(
         "[Command] public void Do() { _sold++; Bus.Raise(); } } static class Bus { public static event EventHandler? Published; "
         + "public static void Raise() => Published?⟦.Invoke(null, EventArgs.Empty)⟧;")]
+    [InlineData("[Transient] public List<Action> All { get; } = []; [Command] public void Do() { _sold++; foreach (var a in All) ⟦a()⟧; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2005", Head + members + "}");
 
@@ -55,6 +56,9 @@ public sealed class CallbackTests
     [InlineData("public Shop() { _told = static price => { }; } [Command] public void Do() => _sold++;")]
     [InlineData(
         "[Transient] private readonly Dictionary<string, Func<long, long>> _rules = new() { [\"half\"] = price => price / 2 }; "
+        + "[Command] public long Do(string rule) => _rules[rule](_sold);")]
+    [InlineData(
+        "[Transient] private readonly Dictionary<string, Func<long, long>> _rules = new() { [\"abs\"] = Math.Abs }; "
         + "[Command] public long Do(string rule) => _rules[rule](_sold);")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 

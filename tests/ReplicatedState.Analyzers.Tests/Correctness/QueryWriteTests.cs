@@ -43,6 +43,10 @@ public sealed class QueryWriteTests
     [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); ⟦list!.Clear()⟧; list = [.. list]; }")]
     [InlineData("[Query] public void Read(string name) { _items.TryGetValue(name, out var list); list = [.. list!]; ⟦list[0].Count⟧++; }")]
     [InlineData("[State] private Item[] _all = []; [Query] public void Read() { foreach (var item in _all[1..]) ⟦item.Count⟧--; }")]
+    [InlineData("[Query] public void Read(string name) { if (!_items.TryGetValue(name, out var list)) { list = []; } ⟦list.Clear()⟧; }")]
+    [InlineData(
+        "public class Box { public List<Item> All = []; [MessagePack.IgnoreMember] public List<Item> Copy => [.. All]; } "
+        + "[State] private Box _box = new(); [Query] public void Read() => ⟦_box.Copy[0].Count⟧++;")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");
 
@@ -75,6 +79,13 @@ public sealed class QueryWriteTests
     [InlineData(
         "[Transient] private readonly System.Threading.Lock _gate = new(); [Query] public long Reads() { lock (_gate) return "
         + "_reads; }")]
+    [InlineData(
+        "[Query] public void Read(string name) { if (!_items.TryGetValue(name, out var list)) { list = [new()]; list.Add(new()); "
+        + "list[0].Count = 1; } }")]
+    [InlineData("[State] Stack<Item> _top = []; [Query] public void Read() { _top.TryPeek(out var a); a = a!.Copy(); a.Count = 0; }")]
+    [InlineData(
+        "public class Box { public List<int> All = []; [MessagePack.IgnoreMember] public List<int> Copy => [.. All]; } "
+        + "[State] private Box _box = new(); [Query] public void Read() { var all = _box.Copy; all.Sort(); }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 
     [Theory]
@@ -92,6 +103,10 @@ public sealed class QueryWriteTests
     [InlineData("[State] private SortedDictionary<int, int> _sorted = []; [Query] public bool Read() => ⟦_sorted.Remove(1, out _)⟧;")]
     [InlineData("[State] private List<int> _list = []; [Query] public int Read() => ⟦_list[^1]⟧++;")]
     [InlineData("[State] private int[] _all = []; [Query] public void Read() => ⟦Random.Shared.Shuffle(_all)⟧;")]
+    [InlineData("[Query] public void Read(string a) { var all = _items.GetValueOrDefault(a) ?? throw new Exception(); ⟦all.Clear()⟧; }")]
+    [InlineData(
+        "[Query] public void Read(string name) => ⟦Find(name).Clear()⟧; "
+        + "List<Item> Find(string name) => _items.TryGetValue(name, out var all) ? all : throw new Exception();")]
     public async Task A_change_through_a_method_or_a_search_is_a_warning(string members)
     {
         await Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");

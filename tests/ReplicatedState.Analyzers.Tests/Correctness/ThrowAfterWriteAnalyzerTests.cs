@@ -11,6 +11,10 @@ public sealed class ThrowAfterWriteAnalyzerTests
             [State] private readonly Dictionary<string, long> _balances = [];
             [State] private readonly HashSet<string> _names = [];
             [State] private long _count;
+            [State] private readonly Dictionary<string, Account> _accounts = [];
+            public class Account { public long Sum { get; set; } public bool TryTake() => Sum > 0 && Sum-- > 0; }
+            private Account Find(string id) =>
+                _accounts.TryGetValue(id, out var found) ? found : throw new CommandRejectedException("a", "b");
 
         """;
 
@@ -35,6 +39,10 @@ public sealed class ThrowAfterWriteAnalyzerTests
         "[Command] public void Do(long a) { _count++; ⟦Check()⟧; "
         + "void Check() { if (a < 0) throw new CommandRejectedException(\"a\", \"b\"); } }")]
     [InlineData("[Command] public void Do(string a) { bool added = _names.Add(a); if (added) ⟦throw new InvalidOperationException();⟧ }")]
+    [InlineData(
+        "[Command] public void Do(string id) { var a = _accounts.GetValueOrDefault(id)!; a.Sum -= 1; "
+        + "if (a.Sum < 0) ⟦throw new InvalidOperationException();⟧ }")]
+    [InlineData("[Command] public void Do(string from, string to) { Find(from).Sum--; ⟦Find(to)⟧.Sum++; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new ThrowAfterWriteAnalyzer(), "RSM2002", Head + members + "}");
 
@@ -64,5 +72,8 @@ public sealed class ThrowAfterWriteAnalyzerTests
     [InlineData("[Command] public void Do(string a) { if (_names.Add(a)) return; throw new InvalidOperationException(); }")]
     [InlineData("[Command] public void Do(string a) { bool had = _names.Remove(a); if (!had) throw new InvalidOperationException(); }")]
     [InlineData("[Command] public void Do(long a) { Check(); _count++; void Check() { if (a < 0) throw new ArgumentException(); } }")]
+    [InlineData("[Command] public void Do(string from, string to) { var a = Find(from); var b = Find(to); a.Sum--; b.Sum++; }")]
+    [InlineData("[Command] public void Do(string id) { Find(id).Sum += 1; }")]
+    [InlineData("[Command] public void Do(string id) { bool has = Find(id).TryTake(); if (has == false) throw new ArgumentException(); }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new ThrowAfterWriteAnalyzer(), Head + members + "}");
 }
