@@ -112,6 +112,30 @@ tests:
               runbook: docs/runbook.md#replicatedstatehigherrorrate
       - { alertname: ReplicatedStateHighErrorRate, eval_time: 90m }
 
+  # n2 follows a busy leader, and refuses a call in each of two elections. The group "rare" gets a call every three minutes, which fails.
+  - interval: 1m
+    input_series:
+      - series: replicatedstate_operations_failed{job="replicatedstate",instance="n1",group="kv"}
+        values: 0x20
+      - series: replicatedstate_operations_total{job="replicatedstate",instance="n1",group="kv"}
+        values: 0+1000x20
+      - series: replicatedstate_operations_failed{job="replicatedstate",instance="n2",group="kv"}
+        values: 0x5 1x2 2x11
+      - series: replicatedstate_operations_total{job="replicatedstate",instance="n2",group="kv"}
+        values: 0x5 1x2 2x11
+      - series: replicatedstate_operations_failed{job="replicatedstate",instance="n1",group="rare"}
+        values: 0x2 1x2 2x2 3x2 4x2 5x2 6x2
+      - series: replicatedstate_operations_total{job="replicatedstate",instance="n1",group="rare"}
+        values: 0x2 1x2 2x2 3x2 4x2 5x2 6x2
+    alert_rule_test:
+      - alertname: ReplicatedStateHighErrorRate
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { severity: critical, job: replicatedstate, instance: n1, group: rare }
+            exp_annotations:
+              summary: "More than 5% of the calls to group rare fail on n1"
+              runbook: docs/runbook.md#replicatedstatehigherrorrate
+
   - interval: 1m
     input_series:
       - series: replicatedstate_fsync_latency_seconds_bucket{job="replicatedstate",instance="n1",le="0.25"}

@@ -51,7 +51,12 @@ groups:
           runbook: docs/runbook.md#replicatedstatefollowerlagging
 
       - alert: ReplicatedStateHighErrorRate
-        expr: rate(replicatedstate_operations_failed[5m]) / rate(replicatedstate_operations_total[5m]) > 0.05
+        # A follower counts only the commands that fail, so its share stays high after an election. Then the group's share decides.
+        expr: >-
+          rate(replicatedstate_operations_failed[5m]) / rate(replicatedstate_operations_total[5m]) > 0.05
+          and (rate(replicatedstate_operations_failed[2m]) > 0 or (replicatedstate_operations_failed and on (job, group)
+          sum by (job, group) (rate(replicatedstate_operations_failed[5m]))
+          / sum by (job, group) (rate(replicatedstate_operations_total[5m])) > 0.05))
         for: 5m
         labels: { severity: critical }
         annotations:

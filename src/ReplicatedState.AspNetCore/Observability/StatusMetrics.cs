@@ -141,8 +141,10 @@ internal sealed class StatusMetrics(
     {
         Gauge("peer.connected", null, "1 if this node has a stream to the peer", PerMember(m => Flag(m.IsConnected)));
         Counter("transport.reconnects", "{connection}", "Times that the stream to the peer was opened again", PerMember(m => m.Reconnects));
+
+        // A new leader knows nothing of a follower's log until that answers.
         Gauge("replication.lag.entries", "{entry}", "On the leader: entries that a follower hasn't acknowledged",
-            PerPeer(g => g.Peers.Select(p => (p.Id, (double?)g.LastIndex - p.Match))));
+            PerPeer(g => g.Peers.Select(p => (p.Id, p is { Match: 0, SilenceMs: null } ? null : (double?)g.LastIndex - p.Match))));
         Gauge("clock.skew", "s", "On the leader: how far a voter's wall clock is ahead of the voters' median",
             PerPeer(g => g.Peers.Select(p => (p.Id, p.ClockSkewMs / 1000.0)).Append((g.Leader, g.ClockSkewMs / 1000.0))));
     }

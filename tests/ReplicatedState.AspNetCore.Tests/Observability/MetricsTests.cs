@@ -92,6 +92,20 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public async Task A_new_leader_shows_no_lag_of_a_follower_that_it_has_not_heard()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        await trio.Nodes[2].StopAsync();
+        await trio.Leader.StopAsync();
+
+        await trio.Leader.StartAsync();
+
+        await trio.Leader.ShowsAsync("""replication_lag_entries{group="stock",peer="n2"}""", 0);
+        Assert.Null(await trio.Leader.MetricAsync("""replication_lag_entries{group="stock",peer="n3"}"""));
+    }
+
+    [Fact]
     public async Task A_node_that_never_campaigns_has_no_quorum_once_its_leader_is_silent()
     {
         await using var trio = new ObservedTrio();
