@@ -14,6 +14,8 @@ public sealed partial class Jobs
     /// <summary>A job has at most one timer, and a machine 65 536. So an accepted job can always schedule its next step.</summary>
     public const int JobsMax = 50_000;
 
+    public const int RecipientLengthMax = 254;
+
     [State] private readonly SortedDictionary<long, Job> _jobs = [];
     [State] private readonly Queue<long> _due = [];
     [State] private readonly SortedDictionary<long, TimerId> _timeouts = [];
@@ -24,6 +26,8 @@ public sealed partial class Jobs
     {
         if (delay < TimeSpan.Zero || delay > TimeSpan.FromDays(365))
             throw new CommandRejectedException("invalid_delay", "The delay must be from 0 to 365 days.");
+        if (recipient.Length > RecipientLengthMax)
+            throw new CommandRejectedException("invalid_recipient", $"A recipient has at most {RecipientLengthMax} characters.");
         if (_jobs.Count >= JobsMax)
             throw new CommandRejectedException("queue_full", "The queue is full. Try again later.");
         long id = _lastId + 1;

@@ -24,7 +24,7 @@ public sealed partial class Locks
     {
         if (Find(name) is { } held)
             throw new CommandRejectedException("held", $"The lock is held by {held.Owner}.");
-        if (name.Length > NameLengthMax)
+        if (name.Length > NameLengthMax || owner.Length > NameLengthMax)
             throw new CommandRejectedException("invalid_name", $"A name has at most {NameLengthMax} characters.");
         if (_leases.Count >= LocksMax)
             throw new CommandRejectedException("too_many_locks", "Too many locks are held. Try again later.");

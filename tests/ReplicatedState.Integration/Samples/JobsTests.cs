@@ -54,6 +54,10 @@ public sealed class JobsTests
         await Assert.ThrowsAsync<CommandRejectedException>(async () => await _jobs.ForgetAsync(1));
     }
 
+    [Fact]
+    public async Task A_recipient_that_is_too_long_is_rejected() => await Assert.ThrowsAsync<CommandRejectedException>(
+        async () => await _jobs.EnqueueAsync(new string('a', Jobs.RecipientLengthMax + 1), TimeSpan.Zero));
+
     private ValueTask<Job?> TakeAfterAsync(double seconds)
     {
         _jobs.Advance(TimeSpan.FromSeconds(seconds));

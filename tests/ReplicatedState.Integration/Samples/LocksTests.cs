@@ -48,6 +48,7 @@ public sealed class LocksTests
     {
         Lease lease = await _locks.AcquireAsync("a", "ada", Minute);
         await RejectedAsync("invalid_name", _locks.AcquireAsync(new string('a', Locks.NameLengthMax + 1), "bob", Minute));
+        await RejectedAsync("invalid_name", _locks.AcquireAsync("b", new string('b', Locks.NameLengthMax + 1), Minute));
         for (int i = 1; i < Locks.LocksMax; i++)
             await _locks.AcquireAsync($"{i}".PadRight(Locks.NameLengthMax, '鍵'), "bob", Minute);
 
