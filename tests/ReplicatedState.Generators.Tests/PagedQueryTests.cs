@@ -123,7 +123,7 @@ public sealed class PagedQueryTests
                         await source.CancelAsync();
                 }
             });
-            Assert.InRange(seen, 10, 2_999);
+            Assert.Equal(10, seen);
         }
     }
 

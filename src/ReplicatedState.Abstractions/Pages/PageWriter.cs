@@ -45,7 +45,7 @@ public sealed class PageWriter : IBufferWriter<byte>, IDisposable
         if (item.Length > _limits.ItemBytesMax)
             throw new ResultTooLargeException(
                 $"An item of the result has {item.Length} bytes; "
-                + $"a reply carries at most {_limits.ItemBytesMax} (transport.max_message_size).");
+                + $"a reply carries at most {_limits.ItemBytesMax} (transport.max_message_size, or the client's MaxMessageSize).");
         _bytes += item.Length;
         if (_bytes > _limits.ResultBytesMax)
             throw new ResultTooLargeException(

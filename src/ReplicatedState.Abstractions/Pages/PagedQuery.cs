@@ -31,7 +31,10 @@ public static class PagedQuery
             using ReplyBuffer bytes = page;
             PageReader items = Open(bytes.Bytes, call);
             while (items.Remaining > 0)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
                 yield return Next(ref items, read, call);
+            }
         }
     }
 

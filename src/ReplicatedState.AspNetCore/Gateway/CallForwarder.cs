@@ -102,7 +102,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
             new NodeReply { Status = ReplyStatus.OutcomeUnknown, Message = $"The leader didn't answer this node: {reply.Message}" },
 
         // The leader may still have the page, and clients ask for a page again only after this status.
-        { Delivery: Delivery.Lost } when kind == RequestKind.Page =>
+        { Delivery: not Delivery.Answered } when kind == RequestKind.Page =>
             new NodeReply { Status = ReplyStatus.Overloaded, Message = $"The node with the page didn't answer: {reply.Message}" },
         { Delivery: not Delivery.Answered } or { Status: ReplyStatus.NotLeader or ReplyStatus.NodeStopped } =>
             new NodeReply { Status = ReplyStatus.NoLeader, Message = $"This node couldn't pass the call to the leader: {reply.Message}" },

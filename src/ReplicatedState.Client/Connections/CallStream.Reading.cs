@@ -41,6 +41,8 @@ internal sealed partial class CallStream
             {
                 pending = Remove(fields.Id);
                 NoteReply(fields.Id, reply, pending);
+                if (reply.Cursor != 0 && pending is { Kind: ClientCallKind.Query or ClientCallKind.Page })
+                    NoteResult(reply.Cursor, pending.Kind);
             }
 
             if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)

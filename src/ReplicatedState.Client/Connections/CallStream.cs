@@ -98,6 +98,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
     {
         ValueTask<EndpointReply> reply;
+        bool mayRetire;
         lock (_gate)
         {
             if (IsClosed || _retired)
@@ -113,8 +114,11 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             }
 
             Enqueue(request, cancellationToken, out reply);
+            mayRetire = NoteRelease(request);
         }
 
+        if (mayRetire)
+            Retire();
         _signal.Set();
         return reply;
     }
@@ -179,19 +183,6 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         return _unsentReply.Message!; // this side may have ended the stream first
     }
 
-    /// <summary>Sends no more calls after the present ones. The stream ends when all of them are answered or given up.</summary>
-    public void Retire()
-    {
-        lock (_gate)
-        {
-            _retired = true;
-            if (!IsClosed && !_sweepsSoon)
-                PlanSweep(firstDeadline: 0);
-        }
-
-        _signal.Set();
-    }
-
     /// <summary>Ends the stream. Its pending calls end as <see cref="Delivery.NotSent"/> or <see cref="Delivery.Lost"/>.</summary>
     public void End(string reason) => End(reason, ReplyStatus.Ok);
 
@@ -219,6 +210,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             _watches = 0;
             _outgoing.Clear();
             _sweep.Dispose();
+            _lingering?.Dispose();
         }
 
         // Disposing the call cancels it if it is still running. That also ends a write that waits for the node to read.

@@ -91,7 +91,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         cancellationToken.ThrowIfCancellationRequested();
         if (request.Kind is ClientCallKind.OpenSession or ClientCallKind.Watch && _onMove is null)
             _cluster.StayForGood();
-        CallStream? stream = Stream();
+        CallStream? stream = (request.Kind == ClientCallKind.Page ? HolderOf(request.Cursor) : null) ?? Stream();
 
         // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
         if (request.Owner is { IsAbandoned: true })
@@ -127,6 +127,12 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _cluster.Moving -= OnMoving;
         _cluster.Remove(Address);
         _dialler.Dispose();
+    }
+
+    private CallStream? HolderOf(ulong cursor)
+    {
+        lock (_gate)
+            return _stream?.Holds(cursor) == true ? _stream : _retired.Find(stream => stream.Holds(cursor));
     }
 
     private CallStream? Stream()

@@ -36,6 +36,13 @@ internal sealed class CursorTable(
 
     private const int ResultPageOverhead = 8;
 
+    /// <summary>The limits for a caller whose connection carries replies of at most this many bytes.</summary>
+    public PageLimits LimitsFor(int replySizeMax) => Limits with
+    {
+        PageBytes = Math.Min(Limits.PageBytes, replySizeMax),
+        ItemBytesMax = Math.Min(Limits.ItemBytesMax, replySizeMax - ResultPageOverhead),
+    };
+
     /// <summary>The number of results that are kept.</summary>
     public int Count
     {

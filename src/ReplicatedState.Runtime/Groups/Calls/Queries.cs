@@ -173,8 +173,7 @@ internal sealed partial class Queries(
     {
         rest = null;
         var account = new PageAccount(cursors.Memory);
-        PageLimits limits = cursors.Limits with { PageBytes = Math.Min(cursors.Limits.PageBytes, query.ReplySizeMax) };
-        using var pages = new PageWriter(limits, account.Take);
+        using var pages = new PageWriter(cursors.LimitsFor(query.ReplySizeMax), account.Take);
         ReplyStatus status = machine.QueryPages(
             new ReadOnlySequence<byte>(query.Payload.Memory), pages, out code, out message, out applied, out int distrusts);
         if (status != ReplyStatus.Ok)

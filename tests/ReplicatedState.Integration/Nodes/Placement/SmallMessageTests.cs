@@ -28,6 +28,19 @@ public sealed class SmallMessageTests
     }
 
     [Fact]
+    public async Task A_result_with_an_item_that_is_too_large_for_the_client_is_refused_and_not_kept()
+    {
+        await using var trio = new ProxiedTrio();
+        await trio.StartAsync((node, consensus) => consensus.AdvertiseClient = trio.Mappings[node].Address);
+        int leader = await trio.LeaderAsync();
+        IVisitsClient visits = trio.Connect(trio.Mappings[leader], static options => options.MaxMessageSize = 1024);
+
+        await Assert.ThrowsAsync<ResultTooLargeException>(async () => await visits.WideLinesAsync().CountAsync());
+
+        Assert.Equal(0, trio.Service<Runtime.Node.ReplicatedNode>(leader).Status.OpenResults);
+    }
+
+    [Fact]
     public async Task Pages_that_a_follower_forwards_fit_the_limit_of_the_client()
     {
         await using var trio = new ProxiedTrio();

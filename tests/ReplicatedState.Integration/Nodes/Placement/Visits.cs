@@ -37,4 +37,11 @@ public sealed partial class Visits
         for (int i = 0; i < lines; i++)
             yield return new string('x', 1000) + _count;
     }
+
+    [Query]
+    public async IAsyncEnumerable<string> WideLines()
+    {
+        for (int i = 0; i < 3; i++)
+            yield return new string('x', 2000) + _count;
+    }
 }
