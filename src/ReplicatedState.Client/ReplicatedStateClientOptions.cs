@@ -63,7 +63,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// The group's session lifetime. The client stops retrying a command after half of it, so that a retry never meets an expired session.
-    /// The default is 10 min.
+    /// The default is 10 min, which is that of every group: a higher value only lets commands wait longer for a cluster that is down.
     /// </summary>
     public TimeSpan SessionTtl { get; set; } = TimeSpan.FromMinutes(10);
 

@@ -15,6 +15,9 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 {
     private static readonly TimeSpan LastAttemptMax = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>How long every group keeps an idempotency key, whatever the client's options say.</summary>
+    private static readonly TimeSpan KeyTtl = TimeSpan.FromMinutes(10);
+
     private SessionSlot _slot;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
@@ -27,6 +30,9 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
     public override TimeSpan Lifetime => Min(Environment.CallTimeout, new TimeSpan(Environment.Options.SessionTtl.Ticks / 2));
+
+    /// <summary>Whether the session's opening has failed for lack of time. Timers may fire a little early.</summary>
+    private bool HasOpeningExpired => Route.Sessions.FailedOpeningTook >= Environment.CallTimeout * 0.9;
 
     protected override PreferredEndpoint Preferred => Route.Leader;
 
@@ -45,8 +51,6 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         Request = request;
         _key = key;
         _caller = caller;
-        if (!key.IsEmpty)
-            _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
     }
 
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>
@@ -74,8 +78,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
         // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
         if (MayHaveExecuted && !_key.IsEmpty
-            && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Environment.Options.SessionTtl * 0.75)
-            throw new ClusterUnreachableException("This process was paused for so long that the idempotency key may have expired.");
+            && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Min(Environment.Options.SessionTtl, KeyTtl) * 0.75)
+            throw new ClusterUnreachableException("The call has lasted so long that its idempotency key may have expired.");
         if (_slot.Session is { IsAbandoned: true })
         {
             if (MayHaveExecuted)
@@ -91,6 +95,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     {
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
+        if (!_key.IsEmpty && !MayHaveExecuted)
+            _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         TimeSpan remaining = Remaining;
         return endpoint.SendAsync(
             new ClientRequest
@@ -195,11 +201,20 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     {
         try
         {
-            // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end and error.
-            if (!_wasQueued)
-                await Route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
-            if (!Route.Sessions.TryTake(out _slot))
-                await TakeSlotInTimeAsync(cancellationToken).ConfigureAwait(false);
+            try
+            {
+                // An opening is shared, and has a lifetime of its own. Only a command that hasn't waited yet can wait for its end.
+                if (!_wasQueued)
+                    await Route.Sessions.WaitForOpeningAsync(cancellationToken).ConfigureAwait(false);
+                if (!Route.Sessions.TryTake(out _slot))
+                    await TakeSlotInTimeAsync(earlier: null, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ConsensusException failure) when (Remaining > TimeSpan.Zero && HasOpeningExpired)
+            {
+                // The opening began before this command, which has time for another.
+                await TakeSlotInTimeAsync(failure, cancellationToken).ConfigureAwait(false);
+            }
+
             if (Remaining <= TimeSpan.Zero)
                 throw Expire();
         }
@@ -210,7 +225,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         }
     }
 
-    private async ValueTask TakeSlotInTimeAsync(CancellationToken cancellationToken)
+    private async ValueTask TakeSlotInTimeAsync(ConsensusException? earlier, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(Max(Remaining, TimeSpan.Zero), Environment.Options.TimeProvider);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, limit.Token);
@@ -221,7 +236,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         catch (OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw Expire();
+            throw earlier ?? Expire();
         }
     }
 }

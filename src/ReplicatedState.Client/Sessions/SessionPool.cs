@@ -44,6 +44,9 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
     /// <summary>How many commands can be under way without being refused. Any thread.</summary>
     public int Capacity => Math.Min(CommandsMax, BusySessions * _results.Fitting);
 
+    /// <summary>How long the last opening had run when it failed; zero if it hasn't failed.</summary>
+    public TimeSpan FailedOpeningTook { get; private set; }
+
     /// <summary>Windows are narrow only while further sessions can be had. In a failover they would hold up all commands.</summary>
     private int Window => _sessions.Count < SessionsMax / 4 && !_hasOpeningFailed ? _results.Fitting : ClientSession.Window;
 
@@ -228,6 +231,7 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
 
     private async Task OpenAsync(TaskCompletionSource opened, TaskCompletionSource attempted)
     {
+        long begin = time.GetTimestamp();
         try
         {
             // All callers share the opening, so the async-locals of one caller must not flow into it, and no caller's token cancels it.
@@ -239,7 +243,7 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
             {
                 if (!_isOpeningAbandoned)
                     _sessions.Add(session);
-                _hasOpeningFailed = false;
+                (_hasOpeningFailed, FailedOpeningTook) = (false, TimeSpan.Zero);
                 if (_sessions.Count > 1)
                     StartTrimming();
             }
@@ -249,6 +253,7 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
         }
         catch (Exception e)
         {
+            FailedOpeningTook = time.GetElapsedTime(begin);
             OnOpeningFailed();
             opened.SetException(e);
             _ = opened.Task.Exception; // all waiting callers may have been cancelled, and it would be raised as unobserved

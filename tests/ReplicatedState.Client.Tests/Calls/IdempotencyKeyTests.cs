@@ -36,8 +36,10 @@ public sealed class IdempotencyKeyTests
         Assert.Equal("order-17", Assert.Single(cluster.Commands.Select(sent => sent.Key).Distinct()));
     }
 
-    [Fact]
-    public async Task A_command_is_not_repeated_if_its_key_may_have_expired_while_the_computer_slept()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(120)]
+    public async Task A_command_is_not_repeated_if_its_key_may_have_expired_while_the_computer_slept(int sessionTtlMinutes)
     {
         var time = new SleepingTime();
         var cluster = new ScriptedCluster(_ =>
@@ -46,7 +48,7 @@ public sealed class IdempotencyKeyTests
             return Reply.Lost();
         });
         await using var client = new TestClient(
-            cluster, options => (options.TimeProvider, options.SessionTtl) = (time, TimeSpan.FromMinutes(10)));
+            cluster, options => (options.TimeProvider, options.SessionTtl) = (time, TimeSpan.FromMinutes(sessionTtlMinutes)));
 
         await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => client.KeyedCommandAsync("order-17", "x"));
 

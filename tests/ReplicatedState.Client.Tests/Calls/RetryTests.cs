@@ -226,6 +226,25 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public async Task A_command_outlasts_the_opening_of_a_session_that_began_before_it()
+    {
+        bool leads = false;
+        var cluster = new ScriptedCluster(sent => leads ? Reply.Ok(index: 9) : Reply.Of(ReplyStatus.NoLeader)) { OpensSessions = false };
+        await using var client = new TestClient(cluster, options => options.CallTimeout = TimeSpan.FromHours(10));
+        Task<string> first = client.CommandAsync("x");
+        client.Time.Advance(TimeSpan.FromHours(9));
+        Task<string> second = client.CommandAsync("y");
+
+        client.Time.Advance(TimeSpan.FromHours(1));
+        await client.AdvanceUntilEndAsync(first);
+        await Assert.ThrowsAsync<NoLeaderException>(() => first);
+        leads = true;
+
+        await client.AdvanceUntilEndAsync(second);
+        Assert.Equal("done", await second);
+    }
+
+    [Fact]
     public async Task A_command_fails_if_no_session_can_be_opened_and_the_next_command_tries_again()
     {
         bool leads = false;
