@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.CommandLine;
 using Microsoft.Extensions.Configuration.EnvironmentVariables;
 
 namespace ReplicatedState.AspNetCore.Configuration;
@@ -15,6 +16,9 @@ internal static class ConfigurationLayers
 
     /// <summary>The origin of the variables <c>Consensus__…</c>, which the host reads.</summary>
     public const string HostVariables = "the host's environment variables";
+
+    /// <summary>The origin of the options <c>--consensus:…</c>.</summary>
+    public const string CommandLine = "CommandLine";
 
     /// <summary>The sections that may hold the keys.</summary>
     public static readonly string[] Roots = ["consensus", "extensions:consensus"];
@@ -82,6 +86,7 @@ internal static class ConfigurationLayers
         ConsensusFileProvider file => file.PlaceOf(""),
         ConsensusEnvironmentProvider => OwnVariables,
         EnvironmentVariablesConfigurationProvider => HostVariables,
+        CommandLineConfigurationProvider => CommandLine,
         _ => provider.ToString()?.Replace("ConfigurationProvider", "", StringComparison.Ordinal) ?? provider.GetType().Name,
     };
 }

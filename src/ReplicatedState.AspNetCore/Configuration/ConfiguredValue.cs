@@ -9,6 +9,10 @@ internal sealed record ConfiguredValue(IReadOnlyList<string> Segments, string Te
     /// <summary>The path in the form that is compared with others.</summary>
     public string NormalizedPath { get; } = string.Join('.', Segments.Select(KeyName.Normalize));
 
+    /// <summary>Whether the value comes from a variable or the command line, which set single keys.</summary>
+    public bool IsOverride =>
+        Origin is ConfigurationLayers.OwnVariables or ConfigurationLayers.HostVariables or ConfigurationLayers.CommandLine;
+
     /// <summary>The path as it was written, for messages.</summary>
     public string WrittenPath { get; } = string.Join('.', Segments);
 }

@@ -33,7 +33,7 @@ internal static class ConsensusConfigurationReader
                 if (KeyName.Normalize(value.Segments[0]) == PeersPath)
                     peers.Add(value);
                 else
-                    effective[value.NormalizedPath] = value;
+                    effective[value.NormalizedPath] = UserReader.WithKnownName(value, effective.Values);
             }
         }
 
@@ -171,6 +171,8 @@ internal static class ConsensusConfigurationReader
             ConsensusKeys.All.Select(key => key.Path).Concat(PlannedKeys.All.Select(key => key.Path)).Append("peers");
         string? nearest = SameNameElsewhere(value, known) ?? NearestName.Of(value.WrittenPath, known);
         string suggestion = nearest is null ? "see docs/configuration.md for the keys there are" : $"did you mean '{nearest}'?";
+        if (nearest is not null && value.Origin == ConfigurationLayers.OwnVariables)
+            suggestion += $" Its variable is CONSENSUS_{nearest.Replace(".", "__", StringComparison.Ordinal).ToUpperInvariant()}";
         report.Refuse($"there is no key '{value.WrittenPath}': {suggestion} (in {value.Origin})");
     }
 

@@ -47,6 +47,7 @@ internal sealed record NodeConfiguration(ConsensusOptions Options, NodeAddresses
                 $"no peers are configured: this node forms a new cluster of one in {options.Storage.Path}. "
                 + "If it belongs to a larger cluster, some of its settings weren't found");
         ApplicationEndpoint.Validate(configuration, options, report);
+        CredentialPaths.Resolve(options, contentRoot);
         BackupRules.ResolveFolder(options, contentRoot, report);
         (EncryptionKey?, EncryptionKey?) keys = (
             EncryptionRules.Read("encryption_key", options.Security.EncryptionKey, contentRoot, report),

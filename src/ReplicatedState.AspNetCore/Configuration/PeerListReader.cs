@@ -15,14 +15,18 @@ internal sealed class PeerListReader(ConfigurationReport report)
     private readonly SortedDictionary<int, PeerEntry> _peers = [];
 
     /// <summary>
-    /// Starts the next source. If its list names each of its peers, it replaces the earlier list. Otherwise, or if it only has later
-    /// positions, its values change or extend the existing entries. People also number whole lists from 1.
+    /// Starts the next source. If it has a whole list that names each of its peers, it replaces the earlier list. Otherwise its values
+    /// change or extend the existing entries.
     /// </summary>
     public void Begin(IEnumerable<ConfiguredValue> values)
     {
         ConfiguredValue[] parts = [.. values.Where(static value => value.Segments.Count > 1)];
         ILookup<string, ConfiguredValue> entries = parts.ToLookup(static value => value.Segments[1]);
-        if ((entries.Contains("0") || (entries.Contains("1") && entries.Count > 1)) && entries.All(static entry => entry.Any(IsName)))
+
+        // People also number whole lists from 1. A single position in a variable is a change: as the list, it would make a cluster of one.
+        bool isWhole = Enumerable.Range(entries.Contains("0") ? 0 : 1, entries.Count).All(position => entries.Contains($"{position}"))
+            && (entries.Count > 1 || (entries.Contains("0") && !parts[0].IsOverride));
+        if (isWhole && entries.All(static entry => entry.Any(IsName)))
             _peers.Clear();
     }
 

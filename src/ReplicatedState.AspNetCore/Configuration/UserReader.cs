@@ -5,6 +5,18 @@ internal static class UserReader
 {
     private static readonly string[] Section = [KeyName.Normalize("admin_api"), KeyName.Normalize("users")];
 
+    /// <summary>Gives a variable's value the name that an earlier source has for its caller: a variable can't contain '-' or '.'.</summary>
+    public static ConfiguredValue WithKnownName(ConfiguredValue value, IEnumerable<ConfiguredValue> earlier)
+    {
+        if (value.Origin is not (ConfigurationLayers.OwnVariables or ConfigurationLayers.HostVariables)
+            || !value.NormalizedPath.StartsWith($"{Section[0]}.{Section[1]}.", StringComparison.Ordinal))
+            return value;
+        ConfiguredValue? known = earlier.FirstOrDefault(other => SectionOf(other) == SectionOf(value));
+        return known is null ? value : new ConfiguredValue([.. known.Segments.SkipLast(1), value.Segments[^1]], value.Text, value.Origin);
+
+        static string SectionOf(ConfiguredValue value) => value.NormalizedPath[..(value.NormalizedPath.LastIndexOf('.') + 1)];
+    }
+
     /// <summary>Reads a value; false if it belongs to another section.</summary>
     public static bool TryRead(ConfiguredValue value, ConsensusOptions into, ConfigurationReport report)
     {

@@ -30,11 +30,55 @@ public sealed class ConfigurationSourceTests
     [Theory]
     [InlineData(5, "a b c d e x")]
     [InlineData(1, "a x c d e")]
+    [InlineData(0, "x b c d e")]
     public void A_later_source_can_append_or_replace_one_peer(int position, string names)
     {
         string entry = $"CONSENSUS_PEERS__{position}__";
-        Configured configured = Configured.Json(Five, (entry + "ID", "x"), (entry + "ADDRESS", "h6"), (entry + "PORT", "6"));
+        Configured configured = Configured.Json(
+            Five, (entry + "ID", "x"), (entry + "ADDRESS", "h6"), (entry + "PORT", "6"), ("CONSENSUS_NODE_ID", "c"));
         Assert.Equal(names.Split(' '), configured.Accepted().Options.Peers.Select(static peer => peer.Id));
+    }
+
+    [Fact]
+    public void Positions_with_a_gap_are_no_whole_list() => Assert.Equal(
+        ["x", "b", "y", "d", "e"],
+        Configured.Json(Five, ("CONSENSUS_PEERS__0", "x=h:1"), ("CONSENSUS_PEERS__2", "y=h:2"))
+            .Options.Peers.Select(static peer => peer.Id));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_variable_sets_the_key_of_a_caller_whose_name_has_a_hyphen(bool replacesRole)
+    {
+        const string Caller = "CONSENSUS_ADMIN_API__USERS__BILLING_SERVICE__";
+        Configured configured = Configured.Json(
+            """{ "consensus": { "admin_api": { "users": { "billing-service": { "role": "viewer" } } } } }""",
+            (Caller + "API_KEY", "the-key-of-the-billing-service"),
+            (Caller + "ROLE", replacesRole ? "operator" : ""));
+
+        UserEntry user = Assert.Single(configured.Options.AdminApi.Users);
+        Assert.Equal(
+            ("billing-service", replacesRole ? "operator" : "viewer", "the-key-of-the-billing-service"),
+            (user.Name, user.Role, user.ApiKey));
+    }
+
+    [Fact]
+    public void A_variable_with_one_underscore_is_refused_with_its_right_name() =>
+        Configured.Environment(("CONSENSUS_STORAGE_TYPE", "journal")).RefusedWith("Its variable is CONSENSUS_STORAGE__TYPE");
+
+    [Fact]
+    public void A_relative_certificate_is_found_in_the_content_root()
+    {
+        string root = Directory.CreateTempSubdirectory("configured-").FullName;
+        File.WriteAllText(Path.Combine(root, "n1.pfx"), "");
+
+        NodeConfiguration read = NodeConfiguration.Read(
+            new ConfigurationBuilder().Build(),
+            [static options => (options.Security.EnableTls, options.Security.CertFile) = (true, "n1.pfx")],
+            root);
+
+        Assert.Equal(Path.Combine(root, "n1.pfx"), read.Options.Security.CertFile);
+        Directory.Delete(root, recursive: true);
     }
 
     [Fact]

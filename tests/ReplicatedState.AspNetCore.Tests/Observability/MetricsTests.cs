@@ -97,12 +97,11 @@ public sealed class MetricsTests
         await using var trio = new ObservedTrio();
         await trio.StartAsync();
         await trio.Nodes[2].StopAsync();
-        await trio.Leader.StopAsync();
 
-        await trio.Leader.StartAsync();
+        await trio.Leader.Consensus.TransferLeadershipAsync("n2");
 
-        await trio.Leader.ShowsAsync("""replication_lag_entries{group="stock",peer="n2"}""", 0);
-        Assert.Null(await trio.Leader.MetricAsync("""replication_lag_entries{group="stock",peer="n3"}"""));
+        await trio.Nodes[1].ShowsAsync("""replication_lag_entries{group="stock",peer="n1"}""", 0);
+        Assert.Null(await trio.Nodes[1].MetricAsync("""replication_lag_entries{group="stock",peer="n3"}"""));
     }
 
     [Fact]
