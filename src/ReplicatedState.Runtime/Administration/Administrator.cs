@@ -248,7 +248,8 @@ internal sealed class Administrator(
         if (MayGoOn(open))
             return new AdministrationOutcome(
                 AdministrationStatus.OutcomeUnknown,
-                $"{open.Order.Action} was begun and not seen to end in time. It goes on; asking again joins it.{WhyStuck(open.Order)}");
+                $"{open.Order.Action} was begun and not seen to end in time. It may go on; asking again joins or repeats it."
+                + WhyStuck(open.Order));
         return open.Obstacle ?? new AdministrationOutcome(
             AdministrationStatus.NoLeader, $"Node {node.Options.Name} found no leader in time, so nothing was changed.");
     }

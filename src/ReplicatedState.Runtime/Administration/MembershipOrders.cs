@@ -34,7 +34,9 @@ internal sealed class MembershipOrders(
         open.IsProposed &= open.CheckedAt == cluster.MembershipIndex && open.Term == system.Status.Term;
         string name = open.Order.Member ?? "";
         Member? member = cluster.MemberNamed(name);
-        if (member is not null && !open.Order.MemberId.IsNone && member.Id != open.Order.MemberId)
+
+        // Two ids with one name are both leaving when a readmission is called off.
+        if (member is { Standing: not MemberStanding.Leaving } && !open.Order.MemberId.IsNone && member.Id != open.Order.MemberId)
             return OfNamesake(open, cluster, name);
         try
         {
@@ -58,7 +60,7 @@ internal sealed class MembershipOrders(
         if (member is { Standing: not MemberStanding.Leaving })
         {
             // A repeated request waits for the same end, as long as the groups are still adding the member.
-            if (open.IsBegun || !IsReached(cluster))
+            if (open.IsBegun || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
             {
                 (open.Joining, open.IsBegun) = (member.Id, true);
                 return DoneWhenReached(cluster, $"'{name}' is a member.");
@@ -182,12 +184,13 @@ internal sealed class MembershipOrders(
         }
 
         // A node with a copied node_id looks like a wiped one. The order waits, because a stream outlives a lost host for a while.
-        if (quorum.Answers(member) && greeting.PeerAddress != member.PeerAddress)
+        // With a copied configuration, it even announces the member's address.
+        if (quorum.Answers(member))
         {
             open.Obstacle = AdministrationOutcome.Refuse(
                 AdministrationRefusal.MemberExists,
-                $"'{name}' still answers at {member.PeerAddress}. Give the empty node at {greeting.PeerAddress} another node_id, "
-                + "or stop the member before you replace it.");
+                $"'{name}' still answers at {member.PeerAddress}. Give the empty node that announces {greeting.PeerAddress} "
+                + "another node_id, or stop the member before you replace it.");
             return null;
         }
 
@@ -256,6 +259,9 @@ internal sealed class MembershipOrders(
     /// The system group is the last to promote a member. Until then its addition is the change under way, which never ends if it is lost.
     /// </summary>
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
+
+    private static bool MayBeArriving(GroupReplica system, Member member, AdministrationOrder order) =>
+        member.Standing == MemberStanding.Learner ? order.AsLearner : !system.Status.CommittedConfiguration.IsVoter(member.Id);
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
         greetings.NewcomerNamed(name) is { } greeting

@@ -32,6 +32,51 @@ public sealed class NamesakeTests
     }
 
     [Fact]
+    public void An_empty_node_with_the_whole_configuration_of_a_running_member_does_not_replace_it()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode member = cluster.Nodes.First(node => node != leader);
+        var clone = new TestNode(cluster, member.Options) { ListensAt = "other:1", Seed = 99 };
+        clone.Start();
+        cluster.RunUntil(() => leader.Log.Count("WipedNode") > 0);
+
+        TestNode.Order order = leader.Administer(AdministrationAction.ReplaceMember, member.Name, timeoutMs: 3_000);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Contains("still answers", order.Outcome!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    [InlineData(4)]
+    public void A_readmission_that_is_called_off_ends_when_both_ids_have_left(ulong seed)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode wiped = BeginReadmission(cluster, seed);
+
+        TestNode.Order removal = cluster.Leader.Administer(AdministrationAction.RemoveMember, wiped.Name);
+        MembershipSteps.Done(cluster, removal);
+
+        Assert.Equal($"'{wiped.Name}' has left.", removal.Outcome!.Message);
+        Assert.Equal(2, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
+    }
+
+    [Fact]
+    public void The_addition_of_a_voter_is_refused_also_while_another_change_is_under_way()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        BeginReadmission(cluster, seed: 1);
+
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.AddMember, cluster.Leader.Name, timeoutMs: 3_000);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Contains("The cluster has a member", order.Outcome!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_removal_that_waits_on_a_cut_off_node_spares_the_next_member_of_that_name()
     {
         TestCluster cluster = TestCluster.Formed(5);
@@ -123,5 +168,20 @@ public sealed class NamesakeTests
             cluster.RunUntil(() => order.Outcome is not null);
             Assert.True(order.Outcome!.Status == AdministrationStatus.Done, order.Outcome.Message);
         }
+    }
+
+    /// <summary>Readmits a follower whose new directory stores nothing, so that the change doesn't end.</summary>
+    private static TestNode BeginReadmission(TestCluster cluster, ulong seed)
+    {
+        TestNode wiped = cluster.Nodes.First(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName));
+        wiped.Kill();
+        wiped.Wipe();
+        wiped.Seed = seed;
+        wiped.Start();
+        wiped.Actors.Hold(static name => name == "storage");
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name, timeoutMs: 5_000);
+        cluster.RunUntil(() => order.Outcome is not null);
+        Assert.Equal(AdministrationStatus.OutcomeUnknown, order.Outcome!.Status);
+        return wiped;
     }
 }

@@ -15,7 +15,10 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
 
     public string Name => Options.Name;
 
-    public string Address => Options.PeerAddress;
+    public string Address => ListensAt ?? Options.PeerAddress;
+
+    /// <summary>The node's real address, if it announces another.</summary>
+    public string? ListensAt { get; init; }
 
     public NodeOptions Options { get; set; } = options;
 
