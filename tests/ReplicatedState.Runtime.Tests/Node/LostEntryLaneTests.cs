@@ -54,6 +54,8 @@ public sealed class LostEntryLaneTests
         cluster.RunUntil(() => command.IsComplete);
         Assert.Equal(ReplyStatus.Ok, command.Status);
         cluster.AssertReplicasBecomeEqual();
+        if (priority == 0)
+            cluster.RunUntil(() => next.Group()!.IsQuiescent, withinMs: 60_000);
     }
 
     [Theory]

@@ -54,12 +54,11 @@ internal sealed class Yielding(
     public void Look(long nowMs)
     {
         // Only with a priority, because a waiver keeps the group awake.
-        bool forfeits = node.Options.Raft.Priority > 0 && (IsSuspended(nowMs) || succession.IsBeingRemoved);
+        bool forfeits = node.Options.Raft.Priority > 0 && (IsSuspended(nowMs) || succession.IsBeingRemoved || commits.HasResigned(nowMs));
 
         // Otherwise the leader would hand leadership to a preferred voter that has just yielded it, or that still replays its log.
         core.WaivesPriority = node.IsDrained || space.IsLow || storage.IsStalled || machine.HaltReason is not null || Hangs || LacksVersion
-            || commits.HasResigned(nowMs) || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs)
-            || forfeits;
+            || !catchingUp.KeepsUp(node.Options.Raft.ElectionTimeoutMinMs) || forfeits;
         // A new leader confirms no reads until a majority has stored its first entry. Without such a majority, this one is of more use.
         if (IsDue(space.IsLow, ref _nextForSpaceMs, nowMs) && succession.OthersCanCommit(nowMs)
             && !succession.TransferToFit(DiskIsFull, mustTakeEntries: true, nowMs))
