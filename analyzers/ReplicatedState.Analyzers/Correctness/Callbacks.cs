@@ -47,20 +47,10 @@ internal static class Callbacks
     {
         IFieldSymbol { IsReadOnly: true } field => field.DeclaringSyntaxReferences.Any(reference =>
             reference.GetSyntax() is VariableDeclaratorSyntax { Initializer: { } initializer }
-            && (field.IsStatic || IsDelegate(field.Type) || Fills(initializer))),
-        IPropertySymbol { SetMethod: null } property => property.DeclaringSyntaxReferences.Any(reference => reference.GetSyntax() switch
-        {
-            PropertyDeclarationSyntax { Initializer: { } initializer } => property.IsStatic || !IsEmpty(initializer),
-            var other => other is PropertyDeclarationSyntax { ExpressionBody: not null },
-        }),
+            && (IsDelegate(field.Type) || field.IsStatic || initializer.DescendantNodes().OfType<LambdaExpressionSyntax>().Any())),
+        IPropertySymbol { SetMethod: null } property => property.DeclaringSyntaxReferences.Any(static reference =>
+            reference.GetSyntax() is PropertyDeclarationSyntax { Initializer: not null }
+                or PropertyDeclarationSyntax { ExpressionBody: not null }),
         _ => false,
     };
-
-    private static bool Fills(EqualsValueClauseSyntax initializer) => initializer.DescendantNodes().Any(static node =>
-        node is LambdaExpressionSyntax or CollectionElementSyntax or InitializerExpressionSyntax { Expressions.Count: > 0 });
-
-    /// <summary>A collection that begins empty is filled by other code, which a restore doesn't run.</summary>
-    private static bool IsEmpty(EqualsValueClauseSyntax initializer) => initializer.Value
-        is CollectionExpressionSyntax { Elements.Count: 0 }
-        or BaseObjectCreationExpressionSyntax { Initializer: null, ArgumentList.Arguments.Count: 0 };
 }

@@ -116,7 +116,7 @@ internal static class DispatchEmitter
 
                     // A retired command is read too, because a replay must tell its own exception from one of the decoder.
                     code.Line(call.IsRetired
-                        ? $"    throw {CallFormat}.RetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});"
+                        ? $"    throw {CallFormat}.ValidRetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});"
                         : $"    return {call.RequiredVersion()};");
                 }
 

@@ -4,6 +4,6 @@ namespace ReplicatedState;
 public sealed class UnknownCommandException(string message, Exception? innerException = null)
     : ConsensusException("CONSENSUS_UNKNOWN_COMMAND", message, innerException)
 {
-    /// <summary>Whether the command is retired: it isn't accepted, but is decoded and executed if it is in the log.</summary>
+    /// <summary>Whether the command was decoded, and is refused only because it is retired.</summary>
     internal bool IsRetired { get; init; }
 }

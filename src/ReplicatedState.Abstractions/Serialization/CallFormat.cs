@@ -79,8 +79,11 @@ public static class CallFormat
     public static UnknownCommandException RetiredCommand(string machine, string command) =>
         new(
             $"The machine '{machine}' no longer takes the command '{command}': "
-            + "it is retired, and only entries that are in the log are executed.")
-        { IsRetired = true };
+            + "it is retired, and only entries that are in the log are executed.");
+
+    /// <summary>Like <see cref="RetiredCommand"/>, for a command whose arguments were found to be valid.</summary>
+    public static UnknownCommandException ValidRetiredCommand(string machine, string command) =>
+        new(RetiredCommand(machine, command).Message) { IsRetired = true };
 
     /// <summary>Creates the exception for an id that no query of the machine has.</summary>
     public static UnknownCommandException UnknownQuery(string machine, uint id) =>
