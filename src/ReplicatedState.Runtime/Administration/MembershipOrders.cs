@@ -261,7 +261,9 @@ internal sealed class MembershipOrders(
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
 
     private static bool MayBeArriving(GroupReplica system, Member member, AdministrationOrder order) =>
-        member.Standing == MemberStanding.Learner ? order.AsLearner : !system.Status.CommittedConfiguration.IsVoter(member.Id);
+        member.Standing == MemberStanding.Learner
+            ? order.AsLearner && !system.Status.CommittedConfiguration.Learners.Contains(member.Id)
+            : !system.Status.CommittedConfiguration.IsVoter(member.Id);
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
         greetings.NewcomerNamed(name) is { } greeting

@@ -135,6 +135,23 @@ public sealed class LaggingSuccessorTests
         Assert.Equal((allReplay, allReplay ? term : term + 1), (replaying.Leads(), cluster.Leader.Group()!.Term));
     }
 
+    [Fact]
+    public void A_voter_that_is_elected_while_it_lags_yields_although_it_has_not_restarted()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(1000);
+        TestNode lagging = cluster.Nodes.First(static node => !node.Leads());
+        Delay(cluster, lagging);
+        cluster.RunFor(1000);
+        cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Succession
+            .TransferTo(lagging.Running!.Status.Identity!.RaftId, "it would have won an election");
+        cluster.RunUntil(() => lagging.Leads());
+
+        cluster.RunFor(3000);
+
+        Assert.Equal((false, true), (lagging.Leads(), cluster.HasOneLeader));
+    }
+
     [Theory]
     [InlineData(false, "hasn't applied its log")]
     [InlineData(true, "drained")]

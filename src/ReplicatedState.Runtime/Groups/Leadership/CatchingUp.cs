@@ -38,9 +38,6 @@ internal sealed class CatchingUp(long settleMs)
     /// <summary>Whether this replica has applied everything that was committed when it came back, and awaits no snapshot.</summary>
     public bool HasCaughtUp { get; private set; }
 
-    /// <summary>The index up to which this replica must apply to have caught up; null if it has, or doesn't know that index yet.</summary>
-    public ulong? Awaited => _hasGoal && !HasCaughtUp ? Math.Max(_goal, Volatile.Read(ref _offered)) : null;
-
     /// <summary>How long committed entries have been waiting to be applied here; 0 if there are none.</summary>
     public long BehindMs { get; private set; }
 

@@ -42,6 +42,7 @@ internal sealed class Yielding(
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
     private long _nextWhileRestoringMs = long.MaxValue;
+    private LogPosition _elected;
     private long _nextWithoutVersionMs;
     private long _nextWhereDrainedMs;
     private long _takeOverAtMs = long.MaxValue;
@@ -115,13 +116,16 @@ internal sealed class Yielding(
             _waiver.OnYield(nowMs);
     }
 
-    /// <summary>A node that has restarted can win an election before it has its state, and then answers no calls.</summary>
+    /// <summary>A node can win an election long before it has applied its log. Until it has, it answers no calls.</summary>
     private void YieldWhileRestoring(long nowMs)
     {
-        ulong? awaited = installation.Reading ?? (machine.HaltReason is null ? catchingUp.Awaited : null);
+        CoreStatus status = core.Status;
+        if (core.Role == RaftRole.Leader && _elected.Term != status.HardState.Term)
+            _elected = status.Last;
+        ulong? awaited = installation.Reading ?? (machine.HaltReason is null && status.Applied < _elected.Index ? _elected.Index : null);
         if (!IsDue(awaited is not null, ref _nextWhileRestoringMs, nowMs))
             return;
-        string reason = installation.Reading is null ? "it is still replaying its log" : "it is still reading its snapshot";
+        string reason = installation.Reading is null ? "it is still applying its log" : "it is still reading its snapshot";
         if (!succession.TransferToApplied(awaited!.Value, reason, nowMs))
             succession.TransferToDrained(reason, awaited.Value, nowMs);
     }
