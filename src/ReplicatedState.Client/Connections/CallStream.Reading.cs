@@ -37,14 +37,18 @@ internal sealed partial class CallStream
                 && fields.Body.Length <= ClientProtocol.ResultWithMembersMax)
                 NoteMembers(members, isConfirmed: true);
             PendingReply? pending;
+            bool mayRetire;
             lock (_gate)
             {
                 pending = Remove(fields.Id);
                 NoteReply(fields.Id, reply, pending);
                 if (reply.Cursor != 0 && pending is { Kind: ClientCallKind.Query or ClientCallKind.Page })
                     NoteResult(reply.Cursor, pending.Kind);
+                mayRetire = _lingering is not null && pending is { InPages: true };
             }
 
+            if (mayRetire)
+                Retire();
             if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
                 _isNodeUnavailable = true;
             else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })

@@ -32,7 +32,7 @@ internal sealed partial class CallStream
         lock (_gate)
         {
             ForgetUnreadResults();
-            if (_results.Count > 0 && !IsClosed)
+            if (!IsClosed && (_results.Count > 0 || _pending.Values.Any(static pending => pending.InPages)))
             {
                 using (DetachedFlow.Enter())
                     _lingering ??= _time.CreateTimer(static own => ((CallStream)own!).Retire(), this, UnreadResultMax, UnreadResultMax);

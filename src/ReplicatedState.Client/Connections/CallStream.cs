@@ -235,6 +235,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         pending.Kind = request.Kind;
         pending.Machine = request.Machine;
         pending.MayBeSlow = request.MayBeSlow;
+        pending.InPages = request.InPages;
         SetDeadline(pending, request);
         reply = pending.Task;
         Add(pending);

@@ -46,6 +46,9 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     /// <summary>For the endpoint: whether the call is a query that has silenced a node before.</summary>
     internal bool MayBeSlow { get; set; }
 
+    /// <summary>For the endpoint: whether the reply may open a paged result.</summary>
+    internal bool InPages { get; set; }
+
     /// <summary>For the endpoint: by how much <see cref="Deadline"/> is renewed, and up to when.</summary>
     internal (long By, long Until) Renewal { get; set; }
 

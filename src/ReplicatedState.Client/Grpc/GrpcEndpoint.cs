@@ -35,6 +35,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     private long _dialledAt;
     private long _renewAt;
     private Task _serving = Task.CompletedTask;
+    private Task _servingOnDialler = Task.CompletedTask;
     private string? _lastMismatch;
     private bool _disposed;
 
@@ -160,7 +161,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
                     IsOfMember = _isOfMember,
                     Moves = _cluster.Moves,
                 };
-                _serving = Task.WhenAll(_serving, ServeAsync(_stream, _dialler, pause));
+                Task serving = ServeAsync(_stream, _dialler, pause);
+                (_serving, _servingOnDialler) = (Task.WhenAll(_serving, serving), Task.WhenAll(_servingOnDialler, serving));
             }
 
             return _stream;
@@ -188,8 +190,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
         else if (isOfNoUse || old.IsThroughGateway)
         {
-            _serving = DisposeAfterAsync(_serving, _dialler);
-            _dialler = new NodeDialler(Address, _connections, _logger);
+            _serving = Task.WhenAll(_serving, DisposeAfterAsync(_servingOnDialler, _dialler));
+            (_dialler, _servingOnDialler) = (new NodeDialler(Address, _connections, _logger), Task.CompletedTask);
         }
     }
 
@@ -271,26 +273,4 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     private void OnMoving() => _onMove?.Invoke();
-
-    [LoggerMessage(80, LogLevel.Debug, "The stream to {Address} is open ({Transport}).")]
-    private static partial void LogOpened(ILogger logger, string address, string transport);
-
-    [LoggerMessage(81, LogLevel.Debug, "The stream to {Address} could not be opened: {Reason}")]
-    private static partial void LogNotOpened(ILogger logger, string address, string reason);
-
-    [LoggerMessage(82, LogLevel.Debug, "The stream to {Address} ended: {Reason}")]
-    private static partial void LogEnded(ILogger logger, string address, string reason);
-
-    [LoggerMessage(
-        84,
-        LogLevel.Warning,
-        "The client sends no calls to {Address}: {Reason}. Check its Endpoints, unless the address has just been given to another node.")]
-    private static partial void LogForeign(ILogger logger, string address, string reason);
-
-    [LoggerMessage(
-        85,
-        LogLevel.Warning,
-        "The client moves from the cluster {Former} to {Next} (GUID/epoch) at {Address}, which may lack earlier writes. "
-            + "If the cluster wasn't restored, recovered or formed again, check which node has that address.")]
-    private static partial void LogMoved(ILogger logger, ClusterIdentity former, ClusterIdentity next, string address);
 }

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
@@ -52,6 +53,26 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Equal(Delivery.Answered, (await reply).Delivery);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(7)]
+    public async Task It_stays_open_for_the_pages_of_a_query_that_still_waited_until_they_have_expired(ulong cursor)
+    {
+        await using NodeHost host = await StartAsync(_node);
+        using NodeDialler dialler = DiallerOf(host);
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
+        (Task serving, Task<EndpointReply> reply) = await SendAsync(stream, dialler, inPages: true);
+
+        stream.Retire();
+        _node.Kept.Single().Complete(new NodeReply { Status = ReplyStatus.Ok, Index = 1, Cursor = cursor });
+        await reply;
+
+        Assert.Equal(cursor != 0, stream.Holds(cursor));
+        if (cursor != 0)
+            _time.Advance(TimeSpan.FromMinutes(2));
+        await serving.WaitAsync(Wait.Limit);
+    }
+
     [Fact]
     public async Task The_node_notices_a_client_that_leaves_after_its_last_call()
     {
@@ -74,11 +95,11 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
     private static NodeDialler DiallerOf(NodeHost host) => new(
         host.Address, new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false }.Connections, NullLogger.Instance);
 
-    private async Task<(Task Serving, Task<EndpointReply> Reply)> SendAsync(CallStream stream, NodeDialler dialler)
+    private async Task<(Task Serving, Task<EndpointReply> Reply)> SendAsync(CallStream stream, NodeDialler dialler, bool inPages = false)
     {
         await stream.OpenAsync(dialler, new ClientSecurityOptions(), default);
         Task serving = stream.ServeAsync();
-        var query = new ClientRequest { Kind = ClientCallKind.Query, Timeout = TimeSpan.FromSeconds(5) };
+        var query = new ClientRequest { Kind = ClientCallKind.Query, Timeout = TimeSpan.FromSeconds(5), InPages = inPages };
         Task<EndpointReply> reply = stream.SendAsync(query, default).AsTask();
         await Wait.UntilAsync(() => !_node.Kept.IsEmpty, "the node has the call");
         return (serving, reply);
