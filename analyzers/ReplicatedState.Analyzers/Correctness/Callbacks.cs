@@ -47,10 +47,16 @@ internal static class Callbacks
     {
         IFieldSymbol { IsReadOnly: true } field => field.DeclaringSyntaxReferences.Any(reference =>
             reference.GetSyntax() is VariableDeclaratorSyntax { Initializer: { } initializer }
-            && (IsDelegate(field.Type) || field.IsStatic || initializer.DescendantNodes().OfType<LambdaExpressionSyntax>().Any())),
+            && (IsDelegate(field.Type) || field.IsStatic || HasDelegates(initializer, field.Type))),
         IPropertySymbol { SetMethod: null } property => property.DeclaringSyntaxReferences.Any(static reference =>
             reference.GetSyntax() is PropertyDeclarationSyntax { Initializer: not null }
                 or PropertyDeclarationSyntax { ExpressionBody: not null }),
         _ => false,
     };
+
+    /// <summary>In a collection of delegates, every element is one, also the name of a method.</summary>
+    private static bool HasDelegates(EqualsValueClauseSyntax initializer, ITypeSymbol type) => initializer.DescendantNodes().Any(node =>
+        node is LambdaExpressionSyntax
+        || (node is CollectionElementSyntax or InitializerExpressionSyntax { Expressions.Count: > 0 }
+            && IsDelegate((type as IArrayTypeSymbol)?.ElementType ?? (type as INamedTypeSymbol)?.TypeArguments.LastOrDefault())));
 }

@@ -4,6 +4,7 @@ using System.Collections.Immutable;
 using System.Linq;
 using System.Threading;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Diagnostics;
 using Microsoft.CodeAnalysis.Operations;
@@ -48,7 +49,8 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
                 if ((StateWrites.MemberChangedBy(operation, body) ?? ChangedAfterSearch(operation, found)) is { } member)
                     writes.Add((operation.Parent is IAssignmentOperation assignment ? assignment : operation, member));
                 else if (operation is IThrowOperation { Exception: not null }
-                    || operation is IInvocationOperation call && Rejects(call.TargetMethod, context.CancellationToken))
+                    || operation is IInvocationOperation call && Rejects(call.TargetMethod, context.CancellationToken)
+                    && !RepeatsSearch(call, ends))
                     ends.Add(operation);
             }
 
@@ -113,6 +115,10 @@ public sealed class ThrowAfterWriteAnalyzer : DiagnosticAnalyzer
 
         return false;
     }
+
+    /// <summary>Whether a call looks up what an earlier one has found, as after a loop that has checked all elements.</summary>
+    private static bool RepeatsSearch(IInvocationOperation call, List<IOperation> earlier) =>
+        call.Type is { IsReferenceType: true } && earlier.Exists(other => SyntaxFactory.AreEquivalent(other.Syntax, call.Syntax));
 
     /// <summary>Whether a method of the machine's project is a check that rejects the command.</summary>
     private static bool Rejects(IMethodSymbol method, CancellationToken cancellation) =>

@@ -84,6 +84,7 @@ internal static class StateWrites
     public static ISymbol? MemberOf(IOperation? operation, Body body, string attribute = KnownNames.StateAttribute)
     {
         bool isInElement = false; // a slice is a copy, but shares its elements
+        bool isPart = false; // so does the copy that a property returns
         for (int steps = 0; steps < 32; steps++)
         {
             switch (Body.Unwrap(operation))
@@ -91,19 +92,22 @@ internal static class StateWrites
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(attribute))
                         return member.Member;
-                    if (!isInElement && ReturnsCopy(member.Member))
+                    if (!isPart && ReturnsCopy(member.Member))
                         return null;
+                    isPart |= !IsTarget(member);
                     (operation, isInElement) = (member.Instance, true);
                     break;
                 case IArrayElementReferenceOperation element when !IsSlice(element) || (isInElement && HasObjects(element)):
+                    isPart |= !IsTarget(element);
                     operation = element.ArrayReference;
                     break;
                 case ILocalReferenceOperation { Local: { } local, Type.IsReferenceType: true } use when !body.HoldsNewObject(use):
+                    isPart |= body.ValueOf(local) is null;
                     operation = body.ValueOf(local) ?? body.SourceOf(local);
                     break;
                 case IInvocationOperation { Instance: { } instance } element
                     when element.TargetMethod.Name is "GetValueOrDefault" or "Peek" && element.Type is { IsReferenceType: true }:
-                    operation = instance;
+                    (operation, isPart) = (instance, true);
                     break;
                 default:
                     return null;

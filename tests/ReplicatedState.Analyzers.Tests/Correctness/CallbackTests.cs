@@ -37,7 +37,7 @@ public sealed class CallbackTests
     [InlineData(
         "[Command] public void Do() { _sold++; Bus.Raise(); } } static class Bus { public static event EventHandler? Published; "
         + "public static void Raise() => Published?⟦.Invoke(null, EventArgs.Empty)⟧;")]
-    [InlineData("[Transient] public List<Action> All { get; } = []; [Command] public void Do() { _sold++; foreach (var a in All) ⟦a()⟧; }")]
+    [InlineData("[Transient] readonly List<Action>[] _on = [[]]; [Command] public void Do() { _sold++; foreach (var a in _on[0]) ⟦a()⟧; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2005", Head + members + "}");
 

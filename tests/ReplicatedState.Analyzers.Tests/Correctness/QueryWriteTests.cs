@@ -47,6 +47,10 @@ public sealed class QueryWriteTests
     [InlineData(
         "public class Box { public List<Item> All = []; [MessagePack.IgnoreMember] public List<Item> Copy => [.. All]; } "
         + "[State] private Box _box = new(); [Query] public void Read() => ⟦_box.Copy[0].Count⟧++;")]
+    [InlineData(
+        "public class Box { public List<List<int>> All = []; [MessagePack.IgnoreMember] public List<int>[] Rows => [.. All]; } "
+        + "[State] private Box _box = new(); "
+        + "[Query] public void Read() { foreach (var row in _box.Rows) ⟦row.Sort()⟧; ⟦_box.Rows[0].Clear()⟧; _box.Rows[0] = []; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM2001", Head + members + "}");
 

@@ -75,5 +75,9 @@ public sealed class ThrowAfterWriteAnalyzerTests
     [InlineData("[Command] public void Do(string from, string to) { var a = Find(from); var b = Find(to); a.Sum--; b.Sum++; }")]
     [InlineData("[Command] public void Do(string id) { Find(id).Sum += 1; }")]
     [InlineData("[Command] public void Do(string id) { bool has = Find(id).TryTake(); if (has == false) throw new ArgumentException(); }")]
+    [InlineData("[Command] public long Do(string id) { Find(id).Sum++; return Find(id).Sum; }")]
+    [InlineData(
+        "[Command] public void Do(string[] all) { foreach (var id in all) if (Find(id).Sum < 1) throw new ArgumentException(); "
+        + "foreach (var id in all) Find(id).Sum--; }")]
     public Task Valid_code_is_not_reported(string members) => Diagnosis.IsSilentAsync(new ThrowAfterWriteAnalyzer(), Head + members + "}");
 }
