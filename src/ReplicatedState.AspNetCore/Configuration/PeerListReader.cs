@@ -48,8 +48,12 @@ internal sealed class PeerListReader(ConfigurationReport report)
         if (_peers.Count == 0)
             return;
         into.Peers.Clear();
-        foreach (PeerEntry peer in _peers.Values)
+        foreach ((int position, PeerEntry peer) in _peers)
+        {
+            if (peer.Id.Length == 0)
+                report.Refuse($"peers: position {position} has no id; positions begin at 0");
             into.Peers.Add(peer);
+        }
     }
 
     /// <exception cref="FormatException">The text isn't of the form <c>name=host:port</c>.</exception>

@@ -40,6 +40,10 @@ public sealed class ConfigurationSourceTests
     }
 
     [Fact]
+    public void A_change_of_a_position_that_does_not_exist_is_refused_with_that_position() =>
+        Configured.Json(Five, ("CONSENSUS_PEERS__5__PORT", "6")).RefusedWith("position 5 has no id");
+
+    [Fact]
     public void Positions_with_a_gap_are_no_whole_list() => Assert.Equal(
         ["x", "b", "y", "d", "e"],
         Configured.Json(Five, ("CONSENSUS_PEERS__0", "x=h:1"), ("CONSENSUS_PEERS__2", "y=h:2"))
