@@ -50,7 +50,8 @@ public sealed class IdempotencyKeyTests
         await using var client = new TestClient(
             cluster, options => (options.TimeProvider, options.SessionTtl) = (time, TimeSpan.FromMinutes(sessionTtlMinutes)));
 
-        await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => client.KeyedCommandAsync("order-17", "x"));
+        await Assert.ThrowsAsync<CommandOutcomeUnknownException>(
+            () => client.KeyedCommandAsync("order-17", "x").WaitAsync(TimeSpan.FromSeconds(30)));
 
         Assert.Single(cluster.Commands);
     }
