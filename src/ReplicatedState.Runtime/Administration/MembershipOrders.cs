@@ -162,7 +162,7 @@ internal sealed class MembershipOrders(
     {
         if (member is null)
             return Unknown(name);
-        if (greetings.WipedNamed(name) is not { } greeting || greeting.Node == member.Id)
+        if (greetings.WipedNamed(name) is not { } greeting || greeting.Node == member.Id || !greetings.IsWipedThere(name))
         {
             // It isn't enough that the order was begun on another node: without having seen the new directory, this node can't tell whether
             // the recorded id is the old or the new one.
@@ -196,9 +196,7 @@ internal sealed class MembershipOrders(
 
         // If the directory was wiped again before its id voted in every group, the groups can't complete the earlier change, so it isn't
         // waited for.
-        bool isAbandoned = greetings.IsWipedThere(name)
-            && peers.Find(member.Id) is not { IsConnected: true }
-            && !HasArrivedAsVoter(system, member.Id);
+        bool isAbandoned = peers.Find(member.Id) is not { IsConnected: true } && !HasArrivedAsVoter(system, member.Id);
         if (!isAbandoned && MustWait(open, system, cluster, nowMs, quorum.HoldsUpRemoval(cluster, member)))
             return null;
         Member readmitted = Founding.Describe(greeting) with { Labels = member.Labels };

@@ -100,8 +100,7 @@ internal sealed class PeerUpkeep(
             .Select(static heard => (heard.Name, heard.PeerAddress, heard.Node))];
         foreach (Member member in cluster.Members.Values)
         {
-            // A name that has passed to another id is dialled with the current id.
-            if (cluster.MemberNamed(member.Name) == member && notRecorded.TrueForAll(heard => heard.Name != member.Name))
+            if (IsDialled(cluster, member) && notRecorded.TrueForAll(heard => heard.Name != member.Name))
                 wanted.Add((member.Name, member.PeerAddress, member.Id));
         }
 
@@ -109,6 +108,22 @@ internal sealed class PeerUpkeep(
         return [.. wanted
             .Where(peer => peer.Id != node.Identity.RaftId && peer.Name != node.Options.Name)
             .OrderBy(static peer => peer.Name, StringComparer.Ordinal)];
+    }
+
+    /// <summary>
+    /// A name that has passed to another id is dialled with that id. The former id votes until it has left, so it is dialled too if it
+    /// comes back. At one address, only the id that runs is dialled.
+    /// </summary>
+    private bool IsDialled(SystemState cluster, Member member)
+    {
+        Member current = cluster.MemberNamed(member.Name)!;
+        return member.Id == current.Id
+            ? !cluster.Members.Values.Any(other => other.PeerAddress == current.PeerAddress && HasReturned(other))
+            : HasReturned(member);
+
+        bool HasReturned(Member former) => former.Name == current.Name && former.Id != current.Id
+            && handshake.Heard.HasStreamFrom(former.Id)
+            && (former.PeerAddress != current.PeerAddress || !handshake.Heard.HasStreamFrom(current.Id));
     }
 
     /// <summary>

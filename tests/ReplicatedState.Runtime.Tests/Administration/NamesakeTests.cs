@@ -64,6 +64,55 @@ public sealed class NamesakeTests
         Assert.Equal(2, MembershipSteps.VotersOf(cluster, TestCluster.Machine));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_that_returns_during_its_readmission_counts_for_the_quorum(bool hasSameAddress)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode former = cluster.Nodes.First(node => node != leader && !node.Leads());
+        former.Kill();
+        var successor = new TestNode(cluster, former.Options with { PeerAddress = hasSameAddress ? former.Address : "new:1" }) { Seed = 9 };
+        successor.Start();
+        successor.Actors.Hold(static name => name == "storage");
+        TestNode.Order order = leader.Administer(AdministrationAction.ReplaceMember, former.Name, timeoutMs: 5_000);
+        cluster.RunUntil(() => order.Outcome is not null);
+        Assert.Equal(AdministrationStatus.OutcomeUnknown, order.Outcome!.Status);
+        successor.Kill();
+
+        TestNode third = cluster.Nodes.Single(node => node != leader && node != former);
+        third.Kill();
+        former.Start();
+        cluster.RunFor(10_000);
+        MembershipSteps.Add(cluster, "a", 1);
+
+        third.Start();
+        former.Kill();
+        successor.Actors.Release();
+        successor.Start();
+        cluster.RunUntil(() => leader.Running!.RunningParts.View.State.Members.Count == 3 && successor.Group()?.HasCaughtUp == true);
+    }
+
+    [Fact]
+    public void An_empty_node_that_has_long_stopped_is_not_readmitted()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode wiped = cluster.Nodes.First(node => node != leader);
+        wiped.Kill();
+        wiped.Wipe();
+        wiped.Start();
+        cluster.RunUntil(() => leader.Log.Count("WipedNode") > 0);
+        wiped.Kill();
+        cluster.RunFor(15_000);
+
+        TestNode.Order order = leader.Administer(AdministrationAction.ReplaceMember, wiped.Name, timeoutMs: 3_000);
+        cluster.RunUntil(() => order.Outcome is not null);
+
+        Assert.Equal(AdministrationStatus.Refused, order.Outcome!.Status);
+    }
+
     [Fact]
     public void The_addition_of_a_voter_is_refused_also_while_another_change_is_under_way()
     {
