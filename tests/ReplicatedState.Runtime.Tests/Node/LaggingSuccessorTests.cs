@@ -135,8 +135,10 @@ public sealed class LaggingSuccessorTests
         Assert.Equal((allReplay, allReplay ? term : term + 1), (replaying.Leads(), cluster.Leader.Group()!.Term));
     }
 
-    [Fact]
-    public void A_voter_that_is_elected_while_it_lags_yields_although_it_has_not_restarted()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_that_is_elected_while_it_lags_without_a_restart_yields_unless_the_others_are_drained(bool areOthersDrained)
     {
         TestCluster cluster = TestCluster.Formed(3);
         cluster.RunFor(1000);
@@ -146,10 +148,12 @@ public sealed class LaggingSuccessorTests
         cluster.Leader.Running!.RunningParts.Groups.Find(TestCluster.Machine)!.Parts.Succession
             .TransferTo(lagging.Running!.Status.Identity!.RaftId, "it would have won an election");
         cluster.RunUntil(() => lagging.Leads());
+        foreach (TestNode other in cluster.Nodes.Where(node => node != lagging))
+            new ClusterAdmin(other.Running!).SetDrained(areOthersDrained);
 
         cluster.RunFor(3000);
 
-        Assert.Equal((false, true), (lagging.Leads(), cluster.HasOneLeader));
+        Assert.Equal((areOthersDrained, true), (lagging.Leads(), cluster.HasOneLeader));
     }
 
     [Theory]

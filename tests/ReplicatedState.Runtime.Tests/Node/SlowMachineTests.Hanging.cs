@@ -48,7 +48,7 @@ public sealed partial class SlowMachineTests
         TestNode preferred = cluster.Nodes[1];
         preferred.Options = preferred.Options with { Raft = TestCluster.Raft with { Priority = 5 } };
         cluster.Nodes.ForEach(static node => node.Start());
-        cluster.RunUntil(() => cluster.IsSettled && preferred.Leads() && preferred.Group()!.HasCaughtUp);
+        cluster.RunUntil(() => cluster.IsSettled && preferred.Leads() && preferred.Group()!.Applied == preferred.Group()!.LastIndex);
         ulong term = preferred.Group()!.Term;
         preferred.Actors.Hold(static name => name.StartsWith("apply", StringComparison.Ordinal));
         preferred.Command(Tally.Add("a", 1));

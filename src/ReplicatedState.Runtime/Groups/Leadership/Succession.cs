@@ -26,6 +26,9 @@ internal sealed class Succession(
     /// <summary>Whether this node is being removed. As a leader, it would hand over at once.</summary>
     public bool IsBeingRemoved => Leaves(node.Identity.RaftId);
 
+    /// <summary>Where this node's log ended when the leader last changed.</summary>
+    public ulong LastIndexAtElection { get; private set; }
+
     /// <inheritdoc cref="ApplyLag.OnClaim"/>
     public void OnClaim(RaftId member, ulong index)
     {
@@ -48,7 +51,7 @@ internal sealed class Succession(
     {
         if (!leader.IsNone && leader != node.Identity.RaftId)
             _predecessor = leader;
-        _leadsSinceMs = nowMs;
+        (_leadsSinceMs, LastIndexAtElection) = (nowMs, core.Status.Last.Index);
         _graveLag.Clear();
         _begun = null;
     }

@@ -42,7 +42,6 @@ internal sealed class Yielding(
     private long _nextForSpaceMs = long.MaxValue;
     private long _nextWhereHaltedMs = long.MaxValue;
     private long _nextWhileRestoringMs = long.MaxValue;
-    private LogPosition _elected;
     private long _nextWithoutVersionMs;
     private long _nextWhereDrainedMs;
     private long _takeOverAtMs = long.MaxValue;
@@ -119,14 +118,14 @@ internal sealed class Yielding(
     /// <summary>A node can win an election long before it has applied its log. Until it has, it answers no calls.</summary>
     private void YieldWhileRestoring(long nowMs)
     {
-        CoreStatus status = core.Status;
-        if (core.Role == RaftRole.Leader && _elected.Term != status.HardState.Term)
-            _elected = status.Last;
-        ulong? awaited = installation.Reading ?? (machine.HaltReason is null && status.Applied < _elected.Index ? _elected.Index : null);
+        ulong elected = succession.LastIndexAtElection;
+        ulong? awaited = installation.Reading ?? (machine.HaltReason is null && core.Status.Applied < elected ? elected : null);
         if (!IsDue(awaited is not null, ref _nextWhileRestoringMs, nowMs))
             return;
         string reason = installation.Reading is null ? "it is still applying its log" : "it is still reading its snapshot";
-        if (!succession.TransferToApplied(awaited!.Value, reason, nowMs))
+
+        // A drained voter hands over to one that is only a little slower, so it gets leadership only from a node that has restarted.
+        if (!succession.TransferToApplied(awaited!.Value, reason, nowMs) && (installation.Reading is not null || !catchingUp.HasCaughtUp))
             succession.TransferToDrained(reason, awaited.Value, nowMs);
     }
 
