@@ -15,6 +15,7 @@ internal static class MemberStatuses
         {
             bool self = member.Id == parts.Node.Identity.RaftId;
             Peer? peer = self ? null : parts.Peers.Find(member.Id);
+            string? displaced = self || peer is not null ? null : WhyDisplaced(member, parts);
             members.Add(new MemberStatus(
                 member.Name, member.Id, member.PeerAddress, member.HttpAddress, self, self || peer is { IsConnected: true })
             {
@@ -24,13 +25,20 @@ internal static class MemberStatuses
                 Labels = member.Labels,
                 ClientAddress = parts.ClientAddresses.Of(member.Name),
                 Reconnects = peer?.Reconnects ?? 0,
-                IsUnreachable = peer?.IsSilent(parts.Node.Clock.MonotonicMs) ?? false,
-                Trouble = peer is { IsConnected: false } ? TroubleOf(peer, parts) : null,
+                IsUnreachable = peer?.IsSilent(parts.Node.Clock.MonotonicMs) ?? displaced is not null,
+                Trouble = peer is { IsConnected: false } ? TroubleOf(peer, parts) : displaced,
             });
         }
 
         return members;
     }
+
+    /// <summary>A readmitted member isn't dialled while its former id runs at its address.</summary>
+    private static string? WhyDisplaced(Member member, NodeParts parts) =>
+        member.Standing != MemberStanding.Leaving && parts.Peers.At(member.Name, member.PeerAddress) is { IsConnected: true } former
+            ? $"it was readmitted with the id {member.Id}, but runs with the data directory of its former id {former.Id}. "
+                + "Start it with the readmitted directory, or empty it and readmit it again"
+            : null;
 
     /// <summary>The member may run at a new address, which only discovery could tell.</summary>
     private static string? TroubleOf(Peer peer, NodeParts parts) =>

@@ -86,6 +86,7 @@ public sealed class NamesakeTests
         former.Start();
         cluster.RunFor(10_000);
         MembershipSteps.Add(cluster, "a", 1);
+        Assert.Equal(hasSameAddress, leader.Running!.Status.Members.Any(static member => member.Trouble?.Contains("former id") == true));
 
         third.Start();
         former.Kill();
