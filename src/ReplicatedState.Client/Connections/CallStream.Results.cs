@@ -17,6 +17,9 @@ internal sealed partial class CallStream
     /// <summary>Runs while only results keep the stream from retiring.</summary>
     private ITimer? _lingering;
 
+    /// <summary>Under the lock.</summary>
+    private bool IsNeededForPages => _results.Count > 0 || _pending.Values.Any(static pending => pending.InPages);
+
     /// <summary>Whether the pages of a result must be requested on this stream.</summary>
     public bool Holds(ulong cursor)
     {
@@ -32,7 +35,7 @@ internal sealed partial class CallStream
         lock (_gate)
         {
             ForgetUnreadResults();
-            if (!IsClosed && (_results.Count > 0 || _pending.Values.Any(static pending => pending.InPages)))
+            if (!IsClosed && IsNeededForPages)
             {
                 using (DetachedFlow.Enter())
                     _lingering ??= _time.CreateTimer(static own => ((CallStream)own!).Retire(), this, UnreadResultMax, UnreadResultMax);

@@ -211,6 +211,8 @@ internal sealed partial class CallStream
             (_sweepsSoon, _sweepAt) = (false, long.MaxValue);
             if (_pending.Count > 0)
                 PlanSweep(firstDeadline);
+            if (_lingering is not null && !IsNeededForPages)
+                _retired = true;
             isUnused = _retired && _pending.Count == 0;
         }
 

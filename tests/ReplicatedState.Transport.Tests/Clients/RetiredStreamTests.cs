@@ -19,14 +19,15 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
     public sealed class OverTcp() : RetiredStreamTests(isTcp: true);
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Both_ends_close_it_when_its_last_call_has_timed_out(bool timesOutFirst)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    public async Task Both_ends_close_it_when_its_last_call_has_timed_out(bool timesOutFirst, bool inPages)
     {
         await using NodeHost host = await StartAsync(_node);
         using NodeDialler dialler = DiallerOf(host);
         using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
-        (Task serving, Task<EndpointReply> reply) = await SendAsync(stream, dialler);
+        (Task serving, Task<EndpointReply> reply) = await SendAsync(stream, dialler, inPages);
 
         if (timesOutFirst)
             _time.Advance(TimeSpan.FromSeconds(6));
