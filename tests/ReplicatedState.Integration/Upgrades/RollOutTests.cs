@@ -68,7 +68,7 @@ public sealed class RollOutTests(PackedFeed feed)
                 && halted.Contains("machine version 1140850689 is in effect and this binary has version 1", StringComparison.Ordinal),
             () => nodes.Outputs);
 
-        // A transfer that names the halted node is refused, because it lags. It becomes the successor only if there is no other.
+        // An operator's transfer to the halted node is refused, because it lags. It is the last resort of a leader that must hand over.
         await nodes.StopAsync(1);
         await HandOverToHaltedAsync(nodes, "system");
         await HandOverToHaltedAsync(nodes, "draws");
@@ -88,18 +88,16 @@ public sealed class RollOutTests(PackedFeed feed)
         int number = group == "system" ? 0 : 1;
         await Eventually.HoldsAsync($"n1 to lead '{group}'", LeadsAsync, () => nodes.Outputs);
         ulong before = await TermAsync();
-        Task<(bool IsDone, string Said)> handingOver = nodes.TryAskAsync(0, $"step-down/{group}");
         await Eventually.HoldsAsync(
             $"another leader of '{group}' behind n3",
             async () =>
             {
-                // A leader that hasn't heard from n3 since its start refuses the order.
-                if (handingOver is { IsCompletedSuccessfully: true, Result.IsDone: false } && await TermAsync() == before)
-                    handingOver = nodes.TryAskAsync(0, $"step-down/{group}");
+                // A leader that hasn't heard from n3 since its start refuses.
+                if (await TermAsync() == before)
+                    await nodes.AskAsync(0, $"hand-over/{group}");
                 return await TermAsync() >= before + 2 && await LeadsAsync();
             },
             () => nodes.Outputs);
-        await handingOver; // it may never report success, because n3 leads only for a moment
 
         async Task<bool> LeadsAsync() => await nodes.StatusAsync(0, number, "leader_id") == "n1";
 

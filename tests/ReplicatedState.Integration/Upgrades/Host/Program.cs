@@ -1,5 +1,6 @@
 using ReplicatedState;
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Node;
 using RollOut;
 
 // One node: Host NAME DATA-DIRECTORY PEERS HTTP-PORT. It stops when its standard input is closed. It is built against the previous release
@@ -23,7 +24,8 @@ WebApplication app = builder.Build();
 app.MapReplicatedState();
 app.MapPost("/compare", async (IClusterAdmin admin) => await admin.CompareStatesAsync("draws"));
 #if LEVELS
-app.MapPost("/step-down/{group}", async (string group, IClusterAdmin admin) => await admin.StepDownAsync(group));
+app.MapPost("/hand-over/{group}", (string group, ReplicatedNode node) =>
+    node.Carry(new HandOver { Kind = GroupOperationKind.TransferLeadership, Machine = group }));
 app.MapPost("/raise", async (IClusterAdmin admin) => await admin.ActivateBehaviorLevelAsync());
 #endif
 _ = Task.Run(() =>
@@ -33,3 +35,11 @@ _ = Task.Run(() =>
     app.Lifetime.StopApplication();
 });
 await app.RunAsync();
+
+// Unlike an operator's stepdown, this takes any voter, as a node that stops does.
+internal sealed class HandOver : GroupOperation
+{
+    public override void Complete(GroupStatus? status, string? refusal)
+    {
+    }
+}
