@@ -37,7 +37,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
         await CommandAsync(client);
         await StopAsync(first);
-        await second.LoggedAsync("ended:");
+        await second.ClientSawEndAsync(first.Address);
         await StartAsync(successor, first.Port);
 
         await CommandAsync(client);
@@ -57,7 +57,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
         await CommandAsync(client);
         await StopAsync(first);
-        await second.LoggedAsync("ended:");
+        await second.ClientSawEndAsync(first.Address);
         await StartAsync(successor, first.Port);
         if (epoch == 0)
             await StopAsync(second);
@@ -82,7 +82,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
             new() { Endpoints = { first.Address, frozen.LocalEndpoint.ToString()! }, TimeProvider = new FakeTimeProvider() }, loggers);
         await QueryAsync(client);
         await StopAsync(first);
-        await first.LoggedAsync("ended:");
+        await first.ClientSawEndAsync(first.Address);
         ScriptedNode restored = Node(Other, epoch: 1);
         await StartAsync(restored, first.Port);
 

@@ -30,7 +30,7 @@ public abstract class NodeChoiceTests(bool isTcp)
         await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
         await QueryAsync(client);
         await first.DisposeAsync();
-        await second.LoggedAsync("ended:");
+        await second.ClientSawEndAsync(first.Address);
         await using NodeHost successor = await StartAsync("staging", foreign, first.Port);
 
         await QueryAsync(client);

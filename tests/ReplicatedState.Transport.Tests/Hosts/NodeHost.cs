@@ -82,6 +82,9 @@ internal sealed class NodeHost : IAsyncDisposable
     public Task LoggedAsync(string text, int times = 1) =>
         Wait.UntilAsync(() => Log.Lines.Count(line => line.Text.Contains(text, StringComparison.Ordinal)) >= times, $"'{text}' is logged");
 
+    /// <summary>Waits for a client that writes to this log. The server logs the end of a stream too, and earlier.</summary>
+    public Task ClientSawEndAsync(string address) => LoggedAsync($"The stream to {address} ended:");
+
     public async ValueTask DisposeAsync()
     {
         Transport.Dispose();
