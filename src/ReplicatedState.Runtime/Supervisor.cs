@@ -32,7 +32,7 @@ internal sealed class Supervisor(
     private IWakeHandle? _wake;
     private string? _waitReason;
 
-    /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> begins or ends.</summary>
+    /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> is set. It stays so until a restart.</summary>
     public event Action? SupersededChanged;
 
     /// <inheritdoc/>

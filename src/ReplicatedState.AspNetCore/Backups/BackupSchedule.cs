@@ -130,7 +130,7 @@ internal sealed partial class BackupSchedule(
         BackupCatalog catalog = _catalog ??= new BackupCatalog(target);
         List<ListedBackup> own =
             [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
-        BackupSummary? newest = NewestOf(own);
+        BackupSummary? newest = NewestOf(own, status.Identity.Epoch);
         if (newest?.SavedAtMs > (_newest?.SavedAtMs ?? 0))
         {
             OnNewest(newest);
@@ -150,11 +150,12 @@ internal sealed partial class BackupSchedule(
     }
 
     /// <summary>A backup by a clock that was far ahead must not suspend the schedule, also not when its date comes.</summary>
-    private BackupSummary? NewestOf(List<ListedBackup> own)
+    /// <remarks>Nor may one by a node that has missed a forced recovery.</remarks>
+    private BackupSummary? NewestOf(List<ListedBackup> own, uint epoch)
     {
         List<BackupSummary> past = [.. own.Where(backup => !_unverified.Contains(backup.Name))
             .Select(static backup => backup.Summary!)
-            .Where(backup => backup.SavedAtMs < clock.WallMs + IntervalMs)];
+            .Where(backup => backup.SavedAtMs < clock.WallMs + IntervalMs && (backup.Epoch ?? epoch) >= epoch)];
         return past.FindLast(backup => past.FindLast(other => other.SharesHistoryWith(backup) && other.IsAheadOf(backup)) is null);
     }
 

@@ -46,7 +46,7 @@ internal sealed class MemberWatch(
         _seen = cluster;
         WarnOfStrangers(cluster);
         _isRemoved = HasLeft(cluster) || PeersSayRemoved();
-        _superseded = FindSuperseded();
+        _superseded ??= FindSuperseded(); // the survivor may move, or be replaced by an empty node
         string? apart = _isRemoved
             ? $"Node '{node.Options.Name}' was removed from the cluster. Stop it; or empty its data directory and add it as a new member."
             : _superseded ?? WhyApart();

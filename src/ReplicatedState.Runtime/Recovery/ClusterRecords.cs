@@ -31,8 +31,8 @@ internal sealed class ClusterRecords : IApplyObserver
         {
             StoredSnapshot file = snapshots.Find(GroupId.System, stored.Snapshot.Position)
                 ?? throw new StorageFailedException(
-                    $"The snapshot of the system group at {stored.Snapshot.Position} is missing, and the log begins above it. "
-                    + "Restore the file from a backup.");
+                    $"The snapshot of the system group at {stored.Snapshot.Position} is missing. "
+                    + "Put the file back, recover another node's directory, or restore a backup.");
             using SnapshotContent content = snapshots.OpenContent(file);
             group.ReadSnapshot(content.Bytes);
         }

@@ -40,7 +40,8 @@ public sealed record GroupRecovery(
     /// <summary>
     /// Whether nothing of the group is stored here. Then the group starts empty, and the state that the other members had is lost.
     /// </summary>
-    public bool IsEmpty => Last.Index == 0;
+    /// <remarks>Each node writes the first entry of a machine's group itself, before it has received anything.</remarks>
+    public bool IsEmpty => Last.Index == 0 || (Group != GroupId.System && Last.Index == 1 && Snapshot == 0);
 
     /// <summary>
     /// The number of entries that are kept although the node doesn't know whether they were committed. Their callers got a reply, or were

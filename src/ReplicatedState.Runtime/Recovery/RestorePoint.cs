@@ -96,8 +96,13 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
     {
         if (TimeMs is null && Index is null)
         {
-            // A forced recovery may have dropped the last entries of an earlier epoch.
             BackupSummary newest = backups[^1].Summary!;
+            if (backups.LastOrDefault(other => other.Summary!.Epoch > newest.Epoch) is { } recovered)
+                throw new InvalidSnapshotException(
+                    $"{recovered.Name} is from after a forced recovery. {backups[^1].Name} has a later date, but '{newest.Node}' had "
+                    + "missed that recovery, or it was undone. Name one file.");
+
+            // A forced recovery may have dropped the last entries of an earlier epoch.
             IEnumerable<ListedBackup> comparable = backups.Where(other => (other.Summary!.Epoch ?? 0) >= (newest.Epoch ?? 0));
             return comparable.LastOrDefault(other => other.Summary!.IsAheadOf(newest)) is { } ahead
                 ? throw new InvalidSnapshotException(

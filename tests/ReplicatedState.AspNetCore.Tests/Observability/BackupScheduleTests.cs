@@ -9,6 +9,7 @@ using ReplicatedState.Integration.Nodes;
 using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.AspNetCore.Tests.Observability;
 
@@ -127,6 +128,21 @@ public sealed class BackupScheduleTests : IDisposable
         Pass(4, node);
 
         await node.HoldsAsync("the next backup", () => Task.FromResult(Files()[^1] != early));
+    }
+
+    [Fact]
+    public async Task A_backup_from_before_a_forced_recovery_replaces_none()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["storage.type"] = "journal" } };
+        Schedule(node);
+        await node.StartAsync();
+        await SavesAsync(node);
+        await node.StopAsync();
+        using (var recovery = ForcedRecovery.Open(node.Computer, node.Data, static data => JournalLogStore.Open(data.Disk, data.LogPath)))
+            recovery.Carry();
+
+        await node.StartAsync();
+        await node.HoldsAsync("a backup of the new epoch", () => Task.FromResult(Files().Length == 2));
     }
 
     [Fact]

@@ -40,6 +40,14 @@ public sealed class BackupChoiceTests
     }
 
     [Fact]
+    public void A_later_backup_of_a_node_that_missed_a_forced_recovery_is_not_taken_for_the_newest()
+    {
+        ListedBackup[] folder = [Saved("recovered", 400, 410, epoch: 1), Saved("missed", 400, 500)];
+
+        Assert.StartsWith("recovered is from", Assert.Throws<InvalidSnapshotException>(() => new RestorePoint().Choose(folder)).Message);
+    }
+
+    [Fact]
     public void An_entry_that_was_under_way_does_not_discredit_the_clock()
     {
         ListedBackup[] folder = [Saved("quiet", 50, 100, savedAt: 202), Saved("next", 200, 400)];

@@ -100,6 +100,12 @@ public sealed class ForcedRecoveryTests
             Assert.Equal(AdministrationStatus.Refused, old.Administer(AdministrationAction.RemoveMember, survivor.Name).Outcome?.Status);
             Assert.True(old.Running!.Status.IsSuperseded);
         }
+
+        // Nor when an empty node answers in its place.
+        survivor.Wipe();
+        survivor.Start();
+        cluster.RunFor(5_000);
+        Assert.All(cluster.Nodes.Skip(1), static old => Assert.True(old.Running!.Status.IsSuperseded));
     }
 
     [Fact]

@@ -58,13 +58,18 @@ public sealed class InterruptedRecoveryTests
             + $"{finished} came after it");
     }
 
-    [Fact]
-    public void A_group_that_would_start_empty_needs_explicit_consent()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_group_that_would_start_empty_needs_explicit_consent(bool wasOpened)
     {
-        SimulatedDisk disk = MakeDisk();
-        using ForcedRecovery recovery = Open(disk);
-        Assert.Contains("'empty'", Assert.Throws<StorageFailedException>(() => recovery.Carry()).Message, StringComparison.Ordinal);
+        SimulatedDisk disk = MakeDisk(isEmptyGroupOpen: wasOpened);
+        using (ForcedRecovery recovery = Open(disk))
+            Assert.Contains("'empty'", Assert.Throws<StorageFailedException>(() => recovery.Carry()).Message, StringComparison.Ordinal);
         Assert.False(IsMarked(disk));
+
+        Recover(disk);
+        AssertRecovered(disk);
     }
 
     [Fact]
@@ -103,7 +108,7 @@ public sealed class InterruptedRecoveryTests
         Assert.Equal([7UL, 9UL, 2UL, 3UL], after.Plan.Groups.Select(group => group.Last.Index));
     }
 
-    private static SimulatedDisk MakeDisk()
+    private static SimulatedDisk MakeDisk(bool isEmptyGroupOpen = false)
     {
         var disk = new SimulatedDisk(9);
         using DataDirectory directory = DataDirectory.Open(disk, "/data");
@@ -128,6 +133,8 @@ public sealed class InterruptedRecoveryTests
                 Config(8, 4, InTransition)
             ]);
         Write(store, Left, 2, [Config(1, 1, Configuration.Of([new RaftId(1), Self, new RaftId(3)])), Config(2, 5, WithoutSelf)]);
+        if (isEmptyGroupOpen)
+            Write(store, Empty, 1, [Config(1, 1, Configuration.Of([new RaftId(1), Self, new RaftId(3)]))]);
         store.Sync();
         return disk;
     }
