@@ -1,3 +1,4 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
@@ -34,11 +35,21 @@ internal static class MemberStatuses
     }
 
     /// <summary>A readmitted member isn't dialled while its former id runs at its address.</summary>
-    private static string? WhyDisplaced(Member member, NodeParts parts) =>
-        member.Standing != MemberStanding.Leaving && parts.Peers.At(member.Name, member.PeerAddress) is { IsConnected: true } former
-            ? $"it was readmitted with the id {member.Id}, but runs with the data directory of its former id {former.Id}. "
-                + "Start it with the readmitted directory, or empty it and readmit it again"
-            : null;
+    private static string? WhyDisplaced(Member member, NodeParts parts)
+    {
+        RaftId? running = member.Name == parts.Node.Options.Name && member.PeerAddress == parts.Node.Options.PeerAddress
+            ? parts.Node.Identity.RaftId
+            : parts.Peers.At(member.Name, member.PeerAddress) is { IsConnected: true } peer ? peer.Id : null;
+
+        // Records that lag know only the former id, and the running one is then the new one.
+        return member.Standing != MemberStanding.Leaving
+            && running is { } former
+            && parts.View.MemberOf(former) is { Standing: MemberStanding.Leaving }
+                ? $"it was readmitted with the id {member.Id}, but runs with the data directory of its former id {former}. "
+                    + "Keep it running until the other voters have a leader without it. "
+                    + "Then start it with the readmitted directory, or move this one aside and readmit it again"
+                : null;
+    }
 
     /// <summary>The member may run at a new address, which only discovery could tell.</summary>
     private static string? TroubleOf(Peer peer, NodeParts parts) =>

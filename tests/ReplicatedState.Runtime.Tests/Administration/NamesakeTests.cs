@@ -86,13 +86,36 @@ public sealed class NamesakeTests
         former.Start();
         cluster.RunFor(10_000);
         MembershipSteps.Add(cluster, "a", 1);
-        Assert.Equal(hasSameAddress, leader.Running!.Status.Members.Any(static member => member.Trouble?.Contains("former id") == true));
+        Assert.All([leader, former], node => Assert.Equal(hasSameAddress, NamesFormerId(node)));
 
         third.Start();
         former.Kill();
         successor.Actors.Release();
         successor.Start();
         cluster.RunUntil(() => leader.Running!.RunningParts.View.State.Members.Count == 3 && successor.Group()?.HasCaughtUp == true);
+    }
+
+    [Fact]
+    public void A_node_that_has_missed_a_readmission_does_not_take_the_new_id_for_the_former()
+    {
+        TestCluster cluster = TestCluster.Formed(5);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName))];
+        (TestNode late, TestNode wiped) = (followers[0], followers[1]);
+        late.Kill();
+        wiped.Kill();
+        wiped.Wipe();
+        wiped.Start();
+        TestNode.Order order = cluster.Leader.Administer(AdministrationAction.ReplaceMember, wiped.Name);
+        cluster.RunUntil(() => order.Outcome is not null);
+        Assert.Equal(AdministrationStatus.Done, order.Outcome!.Status);
+        cluster.Nodes.FindAll(node => node != late && node != wiped).ForEach(static node => node.Kill());
+        cluster.RunFor(10_000);
+
+        late.Start();
+        cluster.RunFor(5_000);
+
+        Assert.DoesNotContain(late.Running!.Status.Members, member => member.Id == wiped.Running!.Status.Identity!.RaftId);
+        Assert.False(NamesFormerId(late));
     }
 
     [Fact]
@@ -234,4 +257,7 @@ public sealed class NamesakeTests
         Assert.Equal(AdministrationStatus.OutcomeUnknown, order.Outcome!.Status);
         return wiped;
     }
+
+    private static bool NamesFormerId(TestNode node) =>
+        node.Running!.Status.Members.Any(static member => member.Trouble?.Contains("former id") == true);
 }
