@@ -23,6 +23,9 @@ public struct EventPage(ReplyBuffer reply, uint group, uint epoch) : IDisposable
     /// <summary>How often the client had moved to another cluster when it read the page.</summary>
     internal int Moves { get; init; }
 
+    /// <summary>Ends the watch like the caller's token, also while a slow consumer is still at this page.</summary>
+    internal CancellationToken WatchEnds { get; init; }
+
     /// <summary>Returns the memory to the pool.</summary>
     public void Dispose() => _reply.Dispose();
 }

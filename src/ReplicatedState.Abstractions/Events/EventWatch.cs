@@ -35,6 +35,7 @@ public static class EventWatch
         ArgumentNullException.ThrowIfNull(decode);
         var events = new List<MachineEvent<TEvent>>();
         int? moves = null; // until the first page
+        CancellationToken ends = default;
         InvalidReplyException? invalid = null;
         while (invalid is null)
         {
@@ -42,6 +43,7 @@ public static class EventWatch
             {
                 using EventPage page = await channel.ReadEventsAsync(
                     new EventRequest(eventId, from) { Moves = moves }, cancellationToken).ConfigureAwait(false);
+                ends = page.WatchEnds;
                 from = Decode(page, from, name, decode, events);
                 moves = page.Moves;
             }
@@ -57,6 +59,7 @@ public static class EventWatch
             foreach (MachineEvent<TEvent> next in events)
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                ends.ThrowIfCancellationRequested();
                 yield return next;
             }
 

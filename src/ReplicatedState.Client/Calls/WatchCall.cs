@@ -49,7 +49,7 @@ internal sealed class WatchCall : RetriedCall
     public EventPage PageOf(in EndpointReply reply)
     {
         if (_movesOfPosition is null || _movesOfPosition == Environment.Directory.Moves)
-            return new EventPage(reply.Body, reply.Group, reply.Epoch) { Moves = Moves };
+            return new EventPage(reply.Body, reply.Group, reply.Epoch) { Moves = Moves, WatchEnds = Environment.Options.WatchesEnd };
         reply.Body.Dispose();
         throw VoidPosition();
     }

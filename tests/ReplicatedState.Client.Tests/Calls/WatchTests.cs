@@ -78,6 +78,20 @@ public sealed class WatchTests
     }
 
     [Fact]
+    public async Task A_slow_consumer_does_not_finish_its_page_when_the_application_stops()
+    {
+        using var stopping = new CancellationTokenSource();
+        var cluster = new ScriptedCluster(_ => Page(12, 0, (10, 0, "x"), (11, 0, "y")));
+        await using var client = new TestClient(cluster, options => options.WatchesEnd = stopping.Token);
+        await using IAsyncEnumerator<MachineEvent<string>> watch = Watch(client, EventPosition.First, default).GetAsyncEnumerator();
+        Assert.True(await watch.MoveNextAsync());
+
+        await stopping.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () => await watch.MoveNextAsync());
+    }
+
+    [Fact]
     public async Task A_watch_that_cannot_start_fails_like_a_query_and_a_started_one_survives_outages()
     {
         int calls = 0;

@@ -45,6 +45,13 @@ internal sealed class Completions(
 
     public void Complete(NodeRequest request, in NodeReply reply)
     {
+        // The leader has the same events. A client behind a load balancer couldn't choose another node itself.
+        if (reply.Status == ReplyStatus.MachineHalted && request.Kind == RequestKind.Watch && !Leader.IsNone)
+        {
+            NotLeader(request);
+            return;
+        }
+
         request.ReleasePayload();
         if (request is not QueryBarrier)
         {

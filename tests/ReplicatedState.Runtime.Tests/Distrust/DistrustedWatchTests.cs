@@ -1,0 +1,27 @@
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Distrust;
+
+/// <summary>A client behind a load balancer knows no other node. Its node forwards only the calls for which it names the leader.</summary>
+[Collection("diverging")]
+public sealed class DistrustedWatchTests : IDisposable
+{
+    public void Dispose() => DivergingTally.Divergence = 0;
+
+    [Fact]
+    public void A_follower_that_is_not_trusted_sends_waiting_and_new_watches_to_the_leader()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        TestCall waiting = diverging.Watch(Tally.TextEvent, EventPosition.First);
+        cluster.RunFor(10);
+        Assert.False(waiting.IsComplete);
+
+        DivergingTally.Divergence = 1;
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        TestCall later = diverging.Watch(Tally.TextEvent, EventPosition.First);
+
+        Assert.All([waiting, later], watch => Assert.Equal((ReplyStatus.NotLeader, cluster.Leader.Name), (watch.Status, watch.LeaderName)));
+    }
+}
