@@ -177,6 +177,19 @@ public sealed class InMemoryClientTests
     }
 
     [Fact]
+    public async Task A_watch_after_the_query_of_a_session_gets_what_other_callers_emitted_since()
+    {
+        await _client.AddAsync("seen");
+        INotesClient session = _client.WithSession();
+        await session.SomeAsync(0);
+        await _client.AddAsync("between");
+        await using IAsyncEnumerator<MachineEvent<NoteAdded>> added =
+            session.WatchNoteAddedAsync(EventPosition.After(session.SessionToken)).GetAsyncEnumerator();
+        await _client.AddAsync("later");
+        Assert.Equal("between", (await Next(added)).Value.Line);
+    }
+
+    [Fact]
     public async Task A_watch_that_is_too_far_behind_fails_with_the_first_kept_position()
     {
         string[] lines = [.. Enumerable.Repeat("x", 4_000)];

@@ -5,23 +5,25 @@ namespace ReplicatedState;
 
 /// <summary>Sends calls to a machine in this process.</summary>
 /// <param name="machine">The machine.</param>
+/// <param name="session">The session of the calls; null for the machine's own channel, whose token is the present state.</param>
 /// <param name="key">The idempotency key of all commands; null for none.</param>
-internal sealed class InMemoryChannel(InMemoryMachine machine, string? key = null) : IStateMachineChannel
+internal sealed class InMemoryChannel(InMemoryMachine machine, InMemorySession? session, string? key = null) : IStateMachineChannel
 {
     /// <inheritdoc/>
-    public SessionToken SessionToken => new(InMemoryMachine.Group, Epoch: 0, machine.Index);
+    public SessionToken SessionToken => session?.Token ?? machine.Token;
 
     /// <inheritdoc/>
     public RequestBuffer RentRequest() => RequestBuffer.Rent();
 
     /// <inheritdoc/>
-    public IStateMachineChannel WithSession(SessionToken token = default) => this; // there is one state, which every session sees
+    public IStateMachineChannel WithSession(SessionToken token = default) =>
+        new InMemoryChannel(machine, new InMemorySession(machine, token), key);
 
     /// <inheritdoc/>
     public IStateMachineChannel WithIdempotencyKey(string key)
     {
         IdempotencyKey.Encode(key);
-        return new InMemoryChannel(machine, key);
+        return new InMemoryChannel(machine, session, key);
     }
 
     /// <inheritdoc/>
@@ -39,7 +41,7 @@ internal sealed class InMemoryChannel(InMemoryMachine machine, string? key = nul
         cancellationToken.ThrowIfCancellationRequested();
         Queue<ResultPage> pages;
         using (request)
-            pages = machine.QueryPages(request.Written);
+            pages = See(() => machine.QueryPages(request.Written));
         try
         {
             while (pages.TryDequeue(out ResultPage? page))
@@ -57,8 +59,13 @@ internal sealed class InMemoryChannel(InMemoryMachine machine, string? key = nul
         }
     }
 
-    public ValueTask<EventPage> ReadEventsAsync(EventRequest request, CancellationToken cancellationToken) =>
-        machine.ReadEventsAsync(request, cancellationToken);
+    public async ValueTask<EventPage> ReadEventsAsync(EventRequest request, CancellationToken cancellationToken)
+    {
+        EventPage page = await machine.ReadEventsAsync(request, cancellationToken).ConfigureAwait(false);
+        return See(() => page);
+    }
+
+    private T See<T>(Func<T> call) => session is null ? call() : session.See(call);
 
     /// <summary>Executes a call. Errors are returned in the task, as a cluster's channel does.</summary>
     private ValueTask<ReplyBuffer> Complete(
@@ -70,7 +77,7 @@ internal sealed class InMemoryChannel(InMemoryMachine machine, string? key = nul
                 return ValueTask.FromCanceled<ReplyBuffer>(cancellationToken);
             try
             {
-                return ValueTask.FromResult(call(machine, request.Written.ToArray(), key));
+                return ValueTask.FromResult(See(() => call(machine, request.Written.ToArray(), key)));
             }
             catch (ConsensusException error)
             {

@@ -18,7 +18,7 @@ namespace ReplicatedState;
 /// </remarks>
 public sealed class InMemoryMachine
 {
-    internal const uint Group = 1;
+    private const uint Group = 1;
     private const int TimersAtOnceMax = 1_000_000;
     private static readonly DateTimeOffset DefaultNow = new(2000, 1, 1, 0, 0, 0, TimeSpan.Zero);
     private static readonly UInt128 Secret = new(0x7265706c69636174, 0x6564207374617465);
@@ -43,7 +43,7 @@ public sealed class InMemoryMachine
         _effects = new CommandEffects(definition, Machine);
         _context = new CommandContext { Effects = _effects };
         _nowMs = (now ?? DefaultNow).ToUnixTimeMilliseconds();
-        Channel = new InMemoryChannel(this);
+        Channel = new InMemoryChannel(this, session: null);
     }
 
     /// <summary>The machine itself. Read it only between calls. Direct changes to it bypass the commands.</summary>
@@ -75,13 +75,16 @@ public sealed class InMemoryMachine
         }
     }
 
-    /// <summary>How many commands were executed.</summary>
-    internal ulong Index
+    /// <summary>Held during each call.</summary>
+    internal Lock Gate => _gate;
+
+    /// <summary>The present state. Its index is the number of commands that were executed.</summary>
+    internal SessionToken Token
     {
         get
         {
             lock (_gate)
-                return _index;
+                return new SessionToken(Group, Epoch: 0, _index);
         }
     }
 
