@@ -15,6 +15,9 @@ public sealed partial class ReplicatedNode
     /// <summary>For the host, like <see cref="OnRecordsChanged"/>. Also raised when a starting node's are current.</summary>
     internal event Action? RecordsChanged;
 
+    /// <summary>For the host: a group has other voters or learners. The records name a voter before the groups make it one.</summary>
+    internal event Action<GroupStatus>? ConfigurationChanged;
+
     /// <summary>
     /// Called once when the node has stopped itself after a failure, on one of its threads. Set it before <see cref="Start"/>.
     /// </summary>
@@ -60,6 +63,7 @@ public sealed partial class ReplicatedNode
             if (group.Group == GroupId.System)
                 RecordsChanged?.Invoke();
         };
+        parts.Node.ConfigurationChanged += group => ConfigurationChanged?.Invoke(group);
         parts.Node.ReplicaChanged += change => OnReplicaChanged?.Invoke(change);
         parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();
         parts.Node.Stopping += () =>

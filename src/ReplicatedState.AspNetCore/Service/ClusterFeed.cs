@@ -38,6 +38,11 @@ internal sealed class ClusterFeed : IHostedService
         node.LeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
         node.RecordsChanged += () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
         node.RecordsChanged += () => events.OnChanged(() => node.LastStatus);
+        node.ConfigurationChanged += group =>
+        {
+            if (group.Name == cluster.MainGroup)
+                Tell(_ofMembers, () => cluster.Describe(null).Nodes);
+        };
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);

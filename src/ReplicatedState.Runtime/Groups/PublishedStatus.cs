@@ -10,6 +10,7 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
     private volatile bool _isOld;
     private volatile bool _isWanted;
     private CoreStatus _lastOfCore;
+    private Configuration? _announced;
     private long _writtenAtMs;
     private bool _hadCaughtUp;
 
@@ -58,5 +59,10 @@ internal sealed class PublishedStatus(StatusReport report, RaftCore core, CallSt
             Write(stateHash: null);
         else
             _isOld = true;
+        if (_announced != Last.Configuration)
+        {
+            _announced = Last.Configuration;
+            node.OnConfigurationChanged(Last);
+        }
     }
 }

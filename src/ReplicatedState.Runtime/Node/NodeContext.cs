@@ -29,6 +29,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Raised on a group's shard when it has first caught up.</summary>
     public event Action<GroupStatus>? CaughtUp;
 
+    /// <summary>Raised on a group's shard when its status has other voters or learners.</summary>
+    public event Action<GroupStatus>? ConfigurationChanged;
+
     /// <summary>Raised on a group's shard for its snapshots and quarantines.</summary>
     public event Action<ReplicaChange>? ReplicaChanged;
 
@@ -101,6 +104,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
 
     /// <summary>Raises <see cref="CaughtUp"/>.</summary>
     public void OnCaughtUp(GroupStatus group) => CaughtUp?.Invoke(group);
+
+    /// <summary>Raises <see cref="ConfigurationChanged"/>.</summary>
+    public void OnConfigurationChanged(GroupStatus group) => ConfigurationChanged?.Invoke(group);
 
     /// <summary>Raises <see cref="ReplicaChanged"/>.</summary>
     public void OnReplicaChanged(ReplicaChange change) => ReplicaChanged?.Invoke(change);

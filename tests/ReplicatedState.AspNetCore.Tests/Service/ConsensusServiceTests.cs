@@ -103,6 +103,22 @@ public sealed class ConsensusServiceTests
     }
 
     [Fact]
+    public async Task A_watcher_sees_a_new_member_become_a_voter()
+    {
+        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        IConsensusService service = cluster.Get<IConsensusService>("n1");
+        await cluster.StartAsync("n4");
+        using var patience = new CancellationTokenSource(Eventually.Patience);
+        await using IAsyncEnumerator<IReadOnlyList<NodeInfo>> members = service.WatchMembershipAsync(patience.Token).GetAsyncEnumerator();
+        Assert.True(await members.MoveNextAsync());
+
+        await service.AddNodeAsync("n4", "127.0.0.1", cluster.PeerPortOf("n4"));
+
+        while (members.Current is not [_, _, _, { Id: "n4", Role: "follower" or "leader" }])
+            Assert.True(await members.MoveNextAsync());
+    }
+
+    [Fact]
     public async Task Watchers_see_the_present_state_first_and_then_each_change()
     {
         await using ShopCluster cluster = await ShopCluster.FormAsync();
