@@ -181,7 +181,7 @@ internal sealed partial class CallStream
     private void Sweep()
     {
         Silence? silence = null;
-        bool isUnused;
+        bool retires, isUnused;
         lock (_gate)
         {
             long now = _time.GetTimestamp();
@@ -211,8 +211,8 @@ internal sealed partial class CallStream
             (_sweepsSoon, _sweepAt) = (false, long.MaxValue);
             if (_pending.Count > 0)
                 PlanSweep(firstDeadline);
-            if (_lingering is not null && !IsNeededForPages)
-                _retired = true;
+            retires = !_retired && _lingering is not null && !IsNeededForPages;
+            _retired |= retires;
             isUnused = _retired && _pending.Count == 0;
         }
 
@@ -222,5 +222,7 @@ internal sealed partial class CallStream
         // The node ends a retired stream after its last reply, which a machine that hangs never gives.
         if (isUnused)
             End("the stream was replaced");
+        else if (retires)
+            _signal.Set(); // the writer tells the node that no more calls come
     }
 }

@@ -75,6 +75,27 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task It_ends_with_a_call_that_has_outlasted_its_paged_query()
+    {
+        await using NodeHost host = await StartAsync(_node);
+        using NodeDialler dialler = DiallerOf(host);
+        using var stream = new CallStream(_time, resultSizeMax: 1024, onSilence: static _ => { });
+        (Task serving, Task<EndpointReply> paged) = await SendAsync(stream, dialler, inPages: true);
+        var slow = new ClientRequest { Kind = ClientCallKind.Query, Timeout = TimeSpan.FromSeconds(30) };
+        Task<EndpointReply> reply = stream.SendAsync(slow, default).AsTask();
+        await Wait.UntilAsync(() => _node.Kept.Count == 2, "the node has both calls");
+        stream.Retire();
+        _time.Advance(TimeSpan.FromSeconds(6));
+        Assert.Equal(Delivery.Lost, (await paged).Delivery);
+
+        foreach (NodeRequest call in _node.Kept)
+            ScriptedNode.Answer(call);
+
+        Assert.Equal(Delivery.Answered, (await reply).Delivery);
+        await serving.WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
     public async Task The_node_notices_a_client_that_leaves_after_its_last_call()
     {
         await using NodeHost host = await StartAsync(_node);
