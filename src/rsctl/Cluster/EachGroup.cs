@@ -33,6 +33,10 @@ internal sealed record EachGroup(string Work, string Route, params string[] Colu
                 table.Add([group, .. Columns.Select(column => answer[column])]);
             }
         }
+        catch (ToolException failure) when (groups.Length > 1)
+        {
+            throw new ToolException(failure.Code, $"Group '{groups[done.Count]}': {failure.Message}");
+        }
         finally
         {
             // After a failure too, the operator needs to know which groups are done.

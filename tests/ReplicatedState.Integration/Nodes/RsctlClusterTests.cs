@@ -62,6 +62,7 @@ public sealed class RsctlClusterTests(RsctlCluster cluster) : IClassFixture<Rsct
     {
         JsonNode transferred = await cluster.RunAsync("leader", "transfer", "n2", "-o", "json").JsonAsync();
         Assert.Equal(["n2", "n2"], transferred["groups"].Each("leader_id"));
+        await cluster.RunAsync("leader", "transfer", "n9").FailsAsync(1, "Group 'system': The cluster has no member 'n9'");
 
         await cluster.RunAsync("node", "drain", "n2", "-e", cluster.EndpointOf("n1")).SucceedsAsync();
         JsonNode status = await cluster.RunAsync("status", "-o", "json", "-e", cluster.EndpointOf("n2")).JsonAsync();
