@@ -97,6 +97,9 @@ public sealed class ClusterRouteTests
             (others[0], "false", others[1]),
             (now.Headers["X-Consensus-Node-ID"], now.Headers["X-Consensus-Leader"], now.Headers["X-Consensus-Leader-ID"]));
 
+        // The answer didn't wait for the former leader, which would take the transfer for its own stepdown.
+        await cluster.HoldsAsync(
+            "the new leader", async () => (await cluster.GetAsync(leader, "leader"))["leader_id"].GetString() == others[1], leader);
         Reply stepped = await cluster.PostAsync(leader, "leadership/stepdown");
         Assert.True(stepped.Status == HttpStatusCode.OK, stepped.Text);
         Assert.NotEqual(others[1], stepped["leader_id"].GetString());

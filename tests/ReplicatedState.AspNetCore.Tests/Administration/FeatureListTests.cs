@@ -77,9 +77,25 @@ public sealed class FeatureListTests : IAsyncLifetime
         {
             JsonElement moved = await SendAsync(HttpMethod.Post, node, "leader/transfer", """{ "target_node_id": "node-2" }""");
             Assert.Equal("node-2", moved.GetProperty("leader_id").GetString());
+            await AllKnowAsync(moved);
             JsonElement stepped = await SendAsync(HttpMethod.Post, node, "leader/stepdown");
             Assert.NotEqual("node-2", stepped.GetProperty("leader_id").GetString());
+            await AllKnowAsync(stepped);
         }
+    }
+
+    /// <summary>A former leader that is late would answer the next request as if it still led.</summary>
+    private async Task AllKnowAsync(JsonElement move)
+    {
+        for (int node = 0; node < 3; node++)
+        {
+            await Eventually.HoldsAsync(
+                $"{Names[node]} to know the new leader",
+                async () => TermOf(await SendAsync(HttpMethod.Get, node, "leader")) >= TermOf(move),
+                () => Outputs);
+        }
+
+        static ulong TermOf(JsonElement answer) => answer.GetProperty("term").GetUInt64();
     }
 
     private async Task ReadsAsync(int node)

@@ -95,7 +95,7 @@ public sealed class MetricsTests
     public async Task A_new_leader_shows_no_lag_of_a_follower_that_it_has_not_heard()
     {
         await using var trio = new ObservedTrio();
-        await trio.StartAsync();
+        await trio.StartAsync(static node => node.Keys["raft.check_quorum"] = "false"); // n2 couldn't win its leadership back
         await trio.Nodes[2].StopAsync();
 
         await trio.Leader.Consensus.TransferLeadershipAsync("n2");

@@ -86,14 +86,15 @@ public sealed class RollOutTests(PackedFeed feed)
     private static async Task HandOverToHaltedAsync(RollOutTrio nodes, string group)
     {
         int number = group == "system" ? 0 : 1;
-        await Eventually.HoldsAsync($"n1 to lead '{group}'", LeadsAsync, () => nodes.Outputs);
-        ulong before = await TermAsync();
+        ulong before = 0;
+        await Eventually.HoldsAsync(
+            $"n1 to lead '{group}'", async () => await LeadsAsync() && (before = await TermAsync()) > 0, () => nodes.Outputs);
         await Eventually.HoldsAsync(
             $"another leader of '{group}' behind n3",
             async () =>
             {
-                // A leader that hasn't heard from n3 since its start refuses.
-                if (await TermAsync() == before)
+                // A leader that hasn't heard from n3 since its start refuses, or loses its quorum and is elected again.
+                if (await LeadsAsync() && await TermAsync() < before + 2)
                     await nodes.AskAsync(0, $"hand-over/{group}");
                 return await TermAsync() >= before + 2 && await LeadsAsync();
             },

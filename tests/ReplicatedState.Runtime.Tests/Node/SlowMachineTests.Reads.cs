@@ -54,7 +54,7 @@ public sealed partial class SlowMachineTests
     public void Commands_get_as_much_of_the_workers_time_as_slow_queries()
     {
         TestCluster cluster = OneNode();
-        int commands = 0, queries = 0;
+        int commands = 0, queries = 0, asked = 0;
 
         // After two slow ones, local queries go to the worker. Unlike linearizable ones, they wait for no command.
         HookedTally.Hook = _ => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 100_000);
@@ -64,7 +64,8 @@ public sealed partial class SlowMachineTests
         {
             cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1000);
             commands += call == "apply" ? 1 : 0;
-            if (call == "query" && commands < 50 && ++queries < 1000)
+            queries += call == "query" && commands is > 0 and < 50 ? 1 : 0; // before that, the commands may still wait for the disk
+            if (call == "query" && commands < 50 && ++asked < 1000)
                 Ask();
         };
         for (int i = 0; i < 50; i++)
@@ -72,7 +73,7 @@ public sealed partial class SlowMachineTests
 
         cluster.RunUntil(() => commands == 50);
 
-        Assert.InRange(queries, 10, 100);
+        Assert.InRange(queries, 25, 75);
 
         void Ask() => cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
     }

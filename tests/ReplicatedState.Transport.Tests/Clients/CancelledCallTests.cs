@@ -41,7 +41,7 @@ public sealed class CancelledCallTests
     }
 
     private GrpcEndpoint EndpointOf(NodeHost host) =>
-        new(host.Address, new ReplicatedStateClientOptions { TimeProvider = _time }, NullLogger<GrpcEndpoint>.Instance);
+        new(host.Address, new() { TimeProvider = _time, KeepAlive = false }, NullLogger<GrpcEndpoint>.Instance);
 
     private async Task CancelAfterAsync(GrpcEndpoint endpoint, ClientCallKind kind, TimeSpan wait)
     {

@@ -34,7 +34,8 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         ScriptedNode successor = successorHas switch { "another GUID" => Node(Other, 1), "an earlier epoch" => Node(Own), _ => Node(null) };
         NodeHost first = await StartAsync(Node(Own, epoch: 1)), second = await StartAsync(member);
         using var loggers = new LoggerFactory([second.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address }, ConnectTimeout = Wait.Limit }, loggers);
         await CommandAsync(client);
         await StopAsync(first);
         await second.ClientSawEndAsync(first.Address);
@@ -54,7 +55,8 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         ScriptedNode successor = Node(Other, epoch, session: 9);
         NodeHost first = await StartAsync(Node(Own)), second = await StartAsync(Node(Own));
         using var loggers = new LoggerFactory([second.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address }, ConnectTimeout = Wait.Limit }, loggers);
         await CommandAsync(client);
         await StopAsync(first);
         await second.ClientSawEndAsync(first.Address);
@@ -78,9 +80,15 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         using var frozen = new TcpListener(IPAddress.Loopback, 0);
         frozen.Start();
         using var loggers = new LoggerFactory([first.Log]);
-        await using var client = new ReplicatedStateClient(
-            new() { Endpoints = { first.Address, frozen.LocalEndpoint.ToString()! }, TimeProvider = new FakeTimeProvider() }, loggers);
-        await QueryAsync(client);
+        var options = new ReplicatedStateClientOptions
+        {
+            Endpoints = { first.Address, frozen.LocalEndpoint.ToString()! },
+            TimeProvider = new FakeTimeProvider(),
+            ConnectTimeout = Wait.Limit, // HTTP/2 has timers of its own, which keep running
+            KeepAlive = false,
+        };
+        await using var client = new ReplicatedStateClient(options, loggers);
+        await QueryAsync(client).WaitAsync(Wait.Limit);
         await StopAsync(first);
         await first.ClientSawEndAsync(first.Address);
         ScriptedNode restored = Node(Other, epoch: 1);
@@ -325,12 +333,15 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         ScriptedNode first = Node(Own);
         NodeHost[] hosts = [await StartAsync(first), await StartAsync(Node(Own)), await StartAsync(Node(Own))];
         _ports = [.. hosts.Select(static host => host.Port)];
-        var client = new ReplicatedStateClient(new()
+        var options = new ReplicatedStateClientOptions
         {
             Endpoints = { hosts[0].Address },
             TimeProvider = time,
+            ConnectTimeout = Wait.Limit,
             Resilience = { MaxRetries = 8, RetryDelay = TimeSpan.FromMilliseconds(1), EnableCircuitBreaker = false },
-        });
+        };
+        using var loggers = new LoggerFactory([hosts[0].Log]);
+        var client = new ReplicatedStateClient(options, loggers);
         if (formerMembers > 0)
         {
             first.MemberAddresses = string.Join(',', Enumerable.Range(2, formerMembers).Select(last => $"127.0.0.{last}:{_ports[0]}"));
@@ -341,6 +352,7 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         await QueryAsync(client);
         foreach (NodeHost host in hosts)
             await StopAsync(host);
+        await hosts[0].ClientSawEndAsync(hosts[0].Address); // that end counts as a contact with the cluster
         return client;
     }
 

@@ -19,7 +19,7 @@ public sealed class LastReplyTests
         {
             var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
             await using NodeHost host = await NodeHost.StartAsync(node, isTcp: isTcp, time: new FakeTimeProvider());
-            var options = new ReplicatedStateClientOptions { KeepAlive = false };
+            var options = new ReplicatedStateClientOptions { KeepAlive = false, ConnectTimeout = Wait.Limit };
             await using var endpoint = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
             Task<EndpointReply>[] calls =
                 [.. Enumerable.Range(0, 20).Select(_ => endpoint.SendAsync(new() { Kind = ClientCallKind.Command }, default).AsTask())];

@@ -27,7 +27,8 @@ public abstract class NodeChoiceTests(bool isTcp)
         NodeHost first = await StartAsync("prod", ScriptedNode.Echo());
         await using NodeHost second = await StartAsync("prod", member);
         using var loggers = new LoggerFactory([second.Log]);
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address } }, loggers);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address }, ConnectTimeout = Wait.Limit }, loggers);
         await QueryAsync(client);
         await first.DisposeAsync();
         await second.ClientSawEndAsync(first.Address);
@@ -147,7 +148,8 @@ public abstract class NodeChoiceTests(bool isTcp)
         var silent = new ScriptedNode((node, request) => node.Kept.Enqueue(request));
         await using NodeHost leader = await StartAsync("prod", silent);
         await using NodeHost follower = await StartAsync("prod", Redirecting(() => leader.Address));
-        await using var client = new ReplicatedStateClient(new() { Endpoints = { follower.Address }, TimeProvider = time });
+        await using var client = new ReplicatedStateClient(
+            new() { Endpoints = { follower.Address }, TimeProvider = time, ConnectTimeout = Wait.Limit, KeepAlive = false });
         Task query = QueryAsync(client);
         await Wait.UntilAsync(() => !silent.Kept.IsEmpty, "the leader has the call");
 

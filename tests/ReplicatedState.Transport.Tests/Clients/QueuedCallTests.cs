@@ -37,6 +37,7 @@ public sealed class QueuedCallTests
             Machine = "bank",
             Endpoints = { host.Address },
             TimeProvider = time,
+            KeepAlive = false,
             Resilience = { EnableRetry = false },
         });
         List<Task<ReplyBuffer>> calls = [];

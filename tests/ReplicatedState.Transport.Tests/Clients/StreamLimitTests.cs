@@ -231,7 +231,7 @@ public abstract class StreamLimitTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     private static ReplicatedStateClient ClientOf(NodeHost host, int messageSizeMax = 4 * 1024 * 1024) =>
-        new(new ReplicatedStateClientOptions { Endpoints = { host.Address }, Machine = "bank", MaxMessageSize = messageSizeMax });
+        new(new() { Endpoints = { host.Address }, Machine = "bank", MaxMessageSize = messageSizeMax, KeepAliveTimeout = Wait.Limit });
 
     private static RequestBatch Batch(int count, Kind kind = Kind.Command)
     {

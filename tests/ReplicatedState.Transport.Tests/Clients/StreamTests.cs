@@ -269,5 +269,5 @@ public abstract class StreamTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     private static ReplicatedStateClient ClientOf(NodeHost host) =>
-        new(new ReplicatedStateClientOptions { Endpoints = { host.Address }, Machine = "bank" });
+        new(new ReplicatedStateClientOptions { Endpoints = { host.Address }, Machine = "bank", KeepAliveTimeout = Wait.Limit });
 }

@@ -87,6 +87,7 @@ public sealed class UnsentCallTests
     {
         Endpoints = { host.Address },
         TimeProvider = _time,
+        KeepAlive = false,
         Security = { TokenProvider = async cancellation => await _token.Task.WaitAsync(cancellation) },
     };
 }

@@ -17,6 +17,7 @@ public sealed class WrappedEndpointTests
         var options = new ReplicatedStateClientOptions
         {
             Endpoints = { first.Address },
+            ConnectTimeout = Wait.Limit,
             Resilience = { MaxRetries = 4, RetryDelay = TimeSpan.FromMilliseconds(1), EnableCircuitBreaker = false },
         };
         await using var client = new ReplicatedStateClient(options, new Wrapping(new GrpcEndpointFactory(options)));

@@ -22,6 +22,7 @@ public sealed class SlowStopTests
         int leader = await trio.LeaderAsync();
         ReplicatedNode node = trio.Service<ReplicatedNode>(leader);
         Work work = trio.Service<IEnumerable<IHostedService>>(leader).OfType<Work>().Single();
+        await work.Began.Task.WaitAsync(Eventually.Patience);
 
         Task stop = trio.Service<IHost>(leader).StopAsync();
 
@@ -37,10 +38,13 @@ public sealed class SlowStopTests
     private sealed class Work(IConsensusService consensus, ReplicatedNode node, ILogger<Work> logger)
         : LeaderElectedBackgroundService(consensus, logger)
     {
+        public TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
         public bool? WasDrainedAtItsEnd { get; private set; }
 
         protected override async Task ExecuteAsync(long fencingNumber, CancellationToken leadership)
         {
+            Began.TrySetResult();
             await Task.Delay(Timeout.Infinite, leadership).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.Delay(200, CancellationToken.None); // the last batch
             WasDrainedAtItsEnd = node.Status.IsDrained;
