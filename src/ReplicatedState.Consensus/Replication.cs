@@ -87,6 +87,11 @@ public sealed partial class RaftCore
     {
         if (peer.IsPaused)
             return false;
+
+        // A learner that alone had this term's entries could block every election: it refuses its vote to a voter that holds its
+        // uncommitted promotion from an earlier term, and it doesn't campaign itself.
+        if (!Members.IsVoter(peer.Id) && !HasCommittedInTerm)
+            return false;
         ulong previous = peer.Next - 1;
         if (!_log.TryTermAt(previous, out ulong previousTerm))
             return SendSnapshot(peer);

@@ -18,6 +18,7 @@ public sealed partial class CoreCluster
     private readonly CoreInvariants _invariants;
     private readonly LeaseInvariants _leaseInvariants;
     private readonly AvailabilityInvariants _availability;
+    private readonly ElectionInvariants _elections;
     private readonly SlabPool _payloads = new();
     private readonly Effects _effects = new();
     private readonly List<ProposalData> _batch = [];
@@ -51,6 +52,7 @@ public sealed partial class CoreCluster
         _invariants = new CoreInvariants(Ledger, _nodes);
         _leaseInvariants = new LeaseInvariants(Ledger, _nodes, clock);
         _availability = new AvailabilityInvariants(_nodes);
+        _elections = new ElectionInvariants(Ledger, _nodes);
         Form();
     }
 
@@ -236,6 +238,7 @@ public sealed partial class CoreCluster
         _invariants.AfterStep(node);
         _leaseInvariants.AfterStep(node);
         _availability.AfterStep(node);
+        _elections.AfterStep(node);
     }
 
     private void Execute(CoreNode node)

@@ -151,6 +151,24 @@ public sealed class MembershipTraps(ITestOutputHelper output) : TrapTests(output
         Assert.DoesNotContain("x", leader.Applied);
     }
 
+    [Fact, Trap("9", "LearnerAheadOfVoters")]
+    public void A_promotion_that_a_short_lived_leader_has_missed_blocks_no_election() => Play(() =>
+    {
+        // Only 1 has the promotion of 4. 2 is elected without it, reaches only the learners, and dies.
+        TestCluster cluster = WithLearners();
+        cluster.ConnectOnly();
+        cluster.Change(1, ConfigChange.Promote(Id(4)));
+        cluster.Drop = static m => m.From == Id(1) || m.To == Id(1) || (m.To == Id(3) && m.Kind == MessageKind.Append);
+        cluster.Elect(2);
+        cluster[1].Crash();
+
+        cluster.ConnectOnly(1, 3, 4, 5);
+        cluster.Tick(200);
+
+        TestNode leader = Assert.Single(cluster.Nodes, static node => node.IsLeader && node.Id != Id(2));
+        Assert.Equal(leader.Status.Last.Index, cluster[5].Status.HardState.Commit);
+    });
+
     /// <summary>1, 2 and 3 are being replaced by 1, 4 and 5.</summary>
     private static TestCluster Joint()
     {

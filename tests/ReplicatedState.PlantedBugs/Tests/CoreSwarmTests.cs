@@ -1,3 +1,4 @@
+using ReplicatedState.Consensus;
 using ReplicatedState.Simulation.Tests;
 using ReplicatedState.Testing;
 using ReplicatedState.Testing.CoreLevel;
@@ -72,6 +73,28 @@ public sealed class CoreSwarmTests
         var violation = Assert.Throws<SimulationViolationException>(() =>
             Planted.With("CommitOldTermByCount", Figure8Tests.PlayUntilTheOldEntryIsOnAMajority));
         Assert.Equal("I8", violation.Invariant);
+    }
+
+    [Fact]
+    public void A_quorum_that_a_learners_log_keeps_from_electing_a_leader_is_found()
+    {
+        Play();
+        Assert.Equal("electable", Assert.Throws<SimulationViolationException>(() => Planted.With("LearnerAheadOfVoters", Play)).Invariant);
+
+        static DirectedCluster Play()
+        {
+            var cluster = new DirectedCluster(4, new CoreConfig { Self = new RaftId(1), PreVote = false, CheckQuorum = false });
+            cluster.Campaign(1);
+            cluster.DeliverAmong(1, 2, 3, 4);
+            cluster.Change(1, new ConfigChange([new MemberChange(new RaftId(4), MemberRole.Learner)]));
+            cluster.DeliverAmong(1, 2, 3, 4);
+            cluster.Change(1, ConfigChange.Promote(new RaftId(4)));
+            cluster.DeliverAmong();
+            cluster.Campaign(2);
+            cluster.DeliverVotes(2, 3);
+            cluster.DeliverAmong(2, 4);
+            return cluster;
+        }
     }
 
     /// <summary>The first violation that only the planted bug causes. The same seed without the bug must violate nothing.</summary>

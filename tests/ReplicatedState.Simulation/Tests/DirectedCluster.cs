@@ -44,6 +44,12 @@ internal sealed class DirectedCluster : ICoreClusterHost
         Work();
     }
 
+    public void Change(int number, ConfigChange change)
+    {
+        Assert.Equal(ConfigOutcome.Accepted, Cluster.Reconfigure(this[number], change, this[number].Core!.ConfigurationIndex).Outcome);
+        Work();
+    }
+
     /// <summary>
     /// Delivers messages between these nodes until there are none left, and drops all others. Without nodes, all are dropped.
     /// </summary>
