@@ -1,3 +1,4 @@
+using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
@@ -15,13 +16,17 @@ internal static class StaticComparison
         if (operation is IBinaryOperation
             {
                 OperatorKind: BinaryOperatorKind.Equals or BinaryOperatorKind.NotEquals,
-                OperatorMethod: null
+                OperatorMethod: null or { ContainingType.IsRecord: true }
             } comparison)
             Compare(comparison.LeftOperand, comparison.RightOperand, body, facts);
         else if (operation is IInvocationOperation
         {
-            TargetMethod: { Name: "Equals" or "ReferenceEquals", ContainingType.SpecialType: SpecialType.System_Object } method
-        } call)
+            TargetMethod:
+            {
+                Name: "Equals" or "ReferenceEquals",
+                ContainingType: { SpecialType: SpecialType.System_Object } or { IsRecord: true }
+            }
+        } call && call.Arguments.Length == (call.Instance is null ? 2 : 1))
             Compare(call.Instance ?? call.Arguments[0].Value, call.Arguments[call.Instance is null ? 1 : 0].Value, body, facts);
     }
 
@@ -31,6 +36,18 @@ internal static class StaticComparison
             return;
         Report(other, one, body, facts);
     }
+
+    /// <summary>The generated equality of a record compares its collections by reference.</summary>
+    private static ISymbol? CollectionIn(INamedTypeSymbol type) =>
+        type.IsRecord && type.GetMembers("Equals").All(static method => method.IsImplicitlyDeclared)
+            ? type.GetMembers().OfType<IFieldSymbol>()
+                .Where(static field => !field.IsStatic && IsComparedByReference(field.Type))
+                .Select(static field => field.AssociatedSymbol ?? field)
+                .FirstOrDefault()
+            : null;
+
+    private static bool IsComparedByReference(ITypeSymbol type) =>
+        type is IArrayTypeSymbol || (SharedParts.IsCollection(type) && ObjectRoots.IsOfFramework(type));
 
     private static bool Report(IOperation value, IOperation kept, Body body, BodyFacts facts)
     {
@@ -42,12 +59,17 @@ internal static class StaticComparison
                 Type: INamedTypeSymbol type
             }
             || shared is not (IFieldSymbol or IPropertySymbol)
-            || !SharedUses.HasIdentity(type) || state is null || ObjectRoots.Of(state, body).Member is not { } member)
+            || state is null || ObjectRoots.Of(state, body).Member is not { } member)
+            return false;
+        string? compared = SharedUses.HasIdentity(type) ? type.ToShortName()
+            : CollectionIn(type) is { } collection ? $"{type.ToShortName()}.{collection.Name}"
+            : null;
+        if (compared is null)
             return false;
         facts.Add(
             DeterminismRules.AliasedState,
             value.Syntax,
-            detail: $"'{member.Name}' and in the static '{shared.Name}', and a command compares '{type.ToShortName()}' by reference");
+            detail: $"'{member.Name}' and in the static '{shared.Name}', and a command compares '{compared}' by reference");
         return true;
     }
 }

@@ -54,9 +54,12 @@ internal static class ReplacedCollectionEmitter
         TypeModel type = codecs[member.Type];
         string value = $"this.{Escaped(member.Member)}";
         string comparer = type.Collection!.Comparer == CollectionComparer.None ? "" : ComparerOf(type, value);
+        string own = $"{type.Collection.Create}{type.Collection.Arguments}({comparer})";
+        if (type.Collection.IsInterface)
+            own = $"({MemberFormat}.EmptyLike({value}) as {type.TypeName}) ?? {own}";
         code.Line(
             $"if (ReferenceEquals({value}, SnapshotCodecs.New.{Escaped(member.Member)}))",
-            $"SnapshotCodecs.BorrowedBy{member.Member}(this) = {type.Collection.Create}{type.Collection.Arguments}({comparer});");
+            $"SnapshotCodecs.BorrowedBy{member.Member}(this) = {own};");
     }
 
     private static bool ChecksType(StateMemberModel member, CodecCalls codecs) =>

@@ -60,21 +60,49 @@ internal static class InstanceFields
         return fields;
     }
 
+    /// <summary>
+    /// Finds an ignored member of a base class that only a derived class assigns, in a constructor or a setter. A restore skips those.
+    /// Returns the end of a sentence that begins with the type; null if there is none.
+    /// </summary>
+    /// <remarks>A restore that ran them would give another state than the earlier builds beside it.</remarks>
+    public static string? LostOfBase(INamedTypeSymbol type, Compilation compilation)
+    {
+        var assigned = new HashSet<string>();
+        for (INamedTypeSymbol? declaring = type; declaring is { SpecialType: SpecialType.None }; declaring = declaring.BaseType)
+        {
+            if (Of(declaring, compilation)?.Where(static field => field.IsIgnored)
+                .Select(static field => field.Property ?? field.Name).FirstOrDefault(assigned.Contains) is { } name)
+                return $"loses '{name}' at every restart, because {declaring.ToShortName()} ignores it and a derived class sets it; "
+                    + "give it an initializer, so that the constructor runs";
+            assigned.UnionWith(ConstructionOf(declaring.OriginalDefinition)
+                .SelectMany(static code => code.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+                .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax)
+                .Select(static assignment => assignment.Left)
+                .Select(static left => left is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } own ? own.Name : left)
+                .OfType<IdentifierNameSyntax>()
+                .Select(static target => target.Identifier.ValueText));
+        }
+
+        return null;
+    }
+
     /// <summary>Whether an initializer, a constructor or another member's setter sets a member.</summary>
     private static bool IsSetByConstructor(INamedTypeSymbol type, ISymbol member) =>
         member.DeclaringSyntaxReferences
             .Select(static reference => reference.GetSyntax())
             .Any(static syntax => syntax is PropertyDeclarationSyntax { Initializer: not null }
                 or VariableDeclaratorSyntax { Initializer: not null } or ParameterSyntax)
-        || type.GetMembers()
-            .OfType<IMethodSymbol>()
-            .Where(static method => method.MethodKind is MethodKind.Constructor or MethodKind.PropertySet)
-            .SelectMany(static method => method.CodeReferences())
-            .Select(static reference => reference.GetSyntax())
-            .Where(static syntax => syntax is ConstructorDeclarationSyntax or AccessorDeclarationSyntax)
-            .Any(code => code.DescendantNodes()
-                .OfType<IdentifierNameSyntax>()
-                .Any(name => name.Identifier.ValueText == member.Name || CallsOwnMethod(name)));
+        || ConstructionOf(type).Any(code => code.DescendantNodes()
+            .OfType<IdentifierNameSyntax>()
+            .Any(name => name.Identifier.ValueText == member.Name || CallsOwnMethod(name)));
+
+    /// <summary>The constructors and setters that a type declares.</summary>
+    private static IEnumerable<SyntaxNode> ConstructionOf(INamedTypeSymbol type) => type.GetMembers()
+        .OfType<IMethodSymbol>()
+        .Where(static method => method.MethodKind is MethodKind.Constructor or MethodKind.PropertySet)
+        .SelectMany(static method => method.CodeReferences())
+        .Select(static reference => reference.GetSyntax())
+        .Where(static syntax => syntax is ConstructorDeclarationSyntax or AccessorDeclarationSyntax);
 
     /// <summary>
     /// Whether a name is a call of one of the type's own methods. The bodies of these aren't examined, so a call may set any member.

@@ -120,6 +120,9 @@ internal static class ObjectParser
                 ?? ForeignTypeWarning.OfBase(type, slots, types.Compilation))
             is { } warning)
             types.Warn(type, warning);
+        CreationModel? creation = ObjectCreation.Parse(type, slots, members, constructor, types);
+        if (creation is { IsComplete: true } && InstanceFields.LostOfBase(type, types.Compilation) is { } ofBase)
+            types.Warn(type, ofBase);
         if (!isNamed)
             RequireLeadingMembers(members);
         return new TypeModel
@@ -133,7 +136,7 @@ internal static class ObjectParser
             IsCreatable = isCreatable,
             ShortName = type.Name,
             Members = members.ToEquatableArray(),
-            Creation = ObjectCreation.Parse(type, slots, members, constructor, types),
+            Creation = creation,
         };
     }
 

@@ -76,10 +76,10 @@ internal static class StateParser
                         && Accessors.IsAutomatic(getter)
                         ? $"<{member.Name}>k__BackingField"
                         : "",
-                    SharedField = restore != StateRestore.Assign && MayBeShared(machine, member)
+                    SharedField = restore != StateRestore.Assign && InitialValues.MayBeShared(machine, member)
                         ? member is IFieldSymbol ? member.Name : $"<{member.Name}>k__BackingField"
                         : "",
-                    IsRestoredLast = types.HasComparer(use) && IsSetByConstructor(machine, member),
+                    IsRestoredLast = types.HasComparer(use) && InitialValues.IsSetByConstructor(machine, member),
                 });
             else
                 defects.Add(DefectKind.StateNotRestorable, member.FirstLocation(), member.Name);
@@ -138,7 +138,7 @@ internal static class StateParser
         _ => false,
     };
 
-    private static bool HasBackingField(IPropertySymbol property) =>
+    public static bool HasBackingField(IPropertySymbol property) =>
         property.ContainingType.GetMembers().OfType<IFieldSymbol>()
             .Any(field => SymbolEqualityComparer.Default.Equals(field.AssociatedSymbol, property));
 
@@ -152,29 +152,6 @@ internal static class StateParser
             PropertyDeclarationSyntax property => property.Initializer is { } initializer && !IsNullOrDefault(initializer.Value),
             _ => false,
         });
-
-    /// <summary>Whether the member's initial value is an object that is referenced elsewhere too, and not a new one.</summary>
-    private static bool MayBeShared(INamedTypeSymbol machine, ISymbol member) =>
-        member.DeclaringSyntaxReferences
-            .Select(static reference => reference.GetSyntax())
-            .Select(static syntax =>
-                (syntax as VariableDeclaratorSyntax)?.Initializer ?? (syntax as PropertyDeclarationSyntax)?.Initializer)
-            .Select(static initializer => initializer?.Value)
-            .Concat(ConstructorAssignments(machine, member).Select(static assignment => assignment.Right))
-            .Any(static value => value is IdentifierNameSyntax or MemberAccessExpressionSyntax);
-
-    /// <summary>Whether a constructor assigns the member. Unlike an initializer, it can access other members.</summary>
-    private static bool IsSetByConstructor(INamedTypeSymbol machine, ISymbol member) => ConstructorAssignments(machine, member).Any();
-
-    private static IEnumerable<AssignmentExpressionSyntax> ConstructorAssignments(INamedTypeSymbol machine, ISymbol member) =>
-        machine.InstanceConstructors
-            .SelectMany(static constructor => constructor.DeclaringSyntaxReferences)
-            .Select(static reference => reference.GetSyntax())
-            .OfType<ConstructorDeclarationSyntax>()
-            .SelectMany(static constructor => constructor.DescendantNodes().OfType<AssignmentExpressionSyntax>())
-            .Where(assignment => assignment.Left.DescendantNodesAndSelf()
-                .OfType<IdentifierNameSyntax>()
-                .Any(name => name.Identifier.ValueText == member.Name));
 
     private static bool IsNullOrDefault(ExpressionSyntax value) => value switch
     {

@@ -109,6 +109,25 @@ public static class MemberFormat
         return collection;
     }
 
+    /// <summary>Returns a new set with the type and the comparer of one behind an interface; null for other collections.</summary>
+    public static object? EmptyLike<T>(IEnumerable<T>? shared) => shared switch
+    {
+        HashSet<T> hashed => new HashSet<T>(hashed.Comparer),
+        SortedSet<T> sorted => new SortedSet<T>(sorted.Comparer),
+        _ => null,
+    };
+
+    /// <summary>The same for a sorted or ordered dictionary.</summary>
+#pragma warning disable CS8714 // the keys of a dictionary that exists aren't null
+    public static object? EmptyLike<TKey, TValue>(IEnumerable<KeyValuePair<TKey, TValue>>? shared) => shared switch
+    {
+        SortedDictionary<TKey, TValue> sorted => new SortedDictionary<TKey, TValue>(sorted.Comparer),
+        SortedList<TKey, TValue> sorted => new SortedList<TKey, TValue>(sorted.Comparer),
+        OrderedDictionary<TKey, TValue> ordered => new OrderedDictionary<TKey, TValue>(ordered.Comparer),
+        _ => EmptyLike<KeyValuePair<TKey, TValue>>(shared),
+    };
+#pragma warning restore CS8714
+
     /// <summary>Behind an interface, a snapshot records only the comparer of the interface's usual type.</summary>
     private static void RequireSameComparer<T>(
         string member, IEnumerable<T>? value, IEnumerable<T>? first, Func<IEnumerable<T>, object?> kindOf)

@@ -87,6 +87,8 @@ public sealed class SharedStateTests
     [InlineData(
         "[State] private readonly List<Player> _players = []; public static Player Nobody { get; } = new(\"\"); "
         + "[Command] public bool IsFree(int seat) => !ReferenceEquals(⟦Nobody⟧, _players[seat]);")]
+    [InlineData("public static readonly Tagged Free = new(\"\", [\"a\"]); [Command] public bool IsFree() => _lastTagged == ⟦Free⟧;")]
+    [InlineData("public static readonly Tagged Free = new(\"\", [\"a\"]); [Command] public bool IsFree() => ⟦Free⟧.Equals(_lastTagged);")]
     public Task Sharing_an_object_that_is_compared_by_reference_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1020", Head + members + "}");
 
@@ -127,6 +129,9 @@ public sealed class SharedStateTests
     [InlineData(
         "[State] private Named _turn = Nobody; public static readonly Named Nobody = new(\"\"); "
         + "[Command] public bool IsFree() => _turn.Equals(Nobody);")]
+    [InlineData(
+        "public sealed record Unit(string Name); [State] private Unit _unit = Kilo; public static readonly Unit Kilo = new(\"kg\"); "
+        + "[Command] public bool IsKilo() => _unit == Kilo;")]
     [InlineData(
         "public static readonly Player Nobody = new(\"\"); [Command] public bool IsNobody(string name) => new Player(name) == Nobody;")]
     [InlineData(

@@ -259,6 +259,16 @@ public sealed class MachineShapeAnalyzerTests
         + "[IgnoreMember] private string? _text; public string Text() => _text ??= $\"{Id}\"; public void Renew() => _text = null; }");
 
     [Fact]
+    public Task RSM0024_an_ignored_member_that_only_a_derived_class_sets_is_reported() => ReportsAsync(
+        "RSM0024",
+        "Cube loses 'Volume' at every restart, because Item ignores it and a derived class sets it; "
+        + "give it an initializer, so that the constructor runs",
+        Head
+        + Command
+        + "[State] private Cube? ⟦_cube⟧; } public abstract class Item { [IgnoreMember] public int Volume { get; protected set; } } "
+        + "public sealed class Cube : Item { public Cube(int side) { Side = side; Volume = side * side; } public int Side { get; } }");
+
+    [Fact]
     public Task RSM0024_serialization_callbacks_that_are_never_called_are_reported() => ReportsAsync(
         "RSM0024",
         "Order implements IMessagePackSerializationCallbackReceiver, whose methods are never called; "

@@ -376,6 +376,21 @@ public sealed class ConstructorAndSetterTests
     }
 
     [Fact]
+    public void An_ignored_member_with_an_initializer_gets_its_value_from_the_constructor_of_a_derived_class()
+    {
+        const string Source = """
+            public abstract class Item { [MessagePack.IgnoreMember] public int Volume { get; protected set; } = 0; }
+            public sealed class Cube : Item { public Cube(int side) { Side = side; Volume = side * side; } public int Side { get; } }
+
+            [ReplicatedStateMachine("cubes")]
+            public sealed partial class Cubes { [State] private Cube _cube = new(3); [Command] public int Volume() => _cube.Volume; }
+
+            public static class Trial { public static string Run() => $"{Restart.Of(new Cubes()).Volume()}"; }
+            """;
+        Assert.Equal("9", Trial.Run(Source));
+    }
+
+    [Fact]
     public void Overriding_properties_and_non_null_parameters_are_restored()
     {
         const string Source = """

@@ -1,0 +1,60 @@
+namespace ReplicatedState.Generators.Tests.Restoring;
+
+/// <summary>State members that begin with a static collection, which a restore must neither fill nor turn into another type.</summary>
+public sealed class SharedCollectionTests
+{
+    [Theory]
+    [InlineData("public Board() => Reset(); private void Reset() => UseDefaults(); private void UseDefaults() { _stages = Defaults; }")]
+    [InlineData("public Board() => _stages = Defaults.Count > 0 ? Defaults : [];")]
+    [InlineData("public Board() => _stages = (IReadOnlyList<string>)(Defaults ?? []);")]
+    public void A_restore_leaves_the_static_collection_unchanged(string constructor)
+    {
+        string source = $$"""
+            [ReplicatedStateMachine("board")]
+            public sealed partial class Board
+            {
+                private static readonly List<string> Defaults = ["todo", "done"];
+                [State] private IReadOnlyList<string> _stages = [];
+                {{constructor}}
+                [Command] public void Set(List<string> stages) => _stages = stages;
+                [Query] public string All() => string.Join(",", _stages);
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var board = new InMemoryBoardClient();
+                    board.SetAsync(["x"]).AsTask().Wait();
+                    return $"{Restart.Of(board.Machine).All()}; {new Board().All()}";
+                }
+            }
+            """;
+        Assert.Equal("x; todo,done", Trial.Run(source));
+    }
+
+    [Theory]
+    [InlineData("IReadOnlyCollection<string>", "HashSet<string>", "\"root\"", "Contains")]
+    [InlineData("ISet<string>?", "SortedSet<string>", "\"root\"", "Contains")]
+    [InlineData("IDictionary<string, int>", "SortedDictionary<string, int>", "[\"root\"] = 1", "ContainsKey")]
+    [InlineData("IDictionary<string, int>", "Dictionary<string, int>", "[\"root\"] = 1", "ContainsKey")]
+    public void Behind_an_interface_it_keeps_its_type_and_comparer(string declared, string type, string item, string lookup)
+    {
+        string source = $$"""
+            using System.Linq;
+            [ReplicatedStateMachine("names")]
+            public sealed partial class Names
+            {
+                private static readonly {{type}} Builtin = new(StringComparer.OrdinalIgnoreCase) { {{item}} };
+                [State] private {{declared}} _reserved = Builtin;
+                [Command] public string Has(string name) => $"{_reserved!.{{lookup}}(name)} {_reserved is {{type}}}";
+            }
+
+            public static class Trial
+            {
+                public static string Run() => Restart.Of(Restart.Of(new Names())).Has("ROOT");
+            }
+            """;
+        Assert.Equal("True True", Trial.Run(source));
+    }
+}
