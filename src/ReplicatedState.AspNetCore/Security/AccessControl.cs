@@ -84,7 +84,8 @@ internal sealed class AccessControl(CallerAuthentication callers, OpenAccess ope
         if (caller.Role >= role)
             return null;
         return new AccessDeniedException(caller.Role == AccessRole.None
-            ? $"'{caller.Name}' has no role: name it in admin_api.users. A user of the application needs a role claim, in lower case."
+            ? $"'{caller.Name}' has no role: name it in admin_api.users. A token's role is in the claim that admin_api.jwt_role_claim "
+                + "names. A user of the application needs a role claim, in lower case."
             : $"'{caller.Name}' has the role {CallerAuthentication.NameOf(caller.Role)}; this needs {CallerAuthentication.NameOf(role)}.");
     }
 

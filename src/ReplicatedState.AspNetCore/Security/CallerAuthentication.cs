@@ -150,7 +150,9 @@ internal sealed class CallerAuthentication(
                 role = next;
         }
 
-        return new Caller(user.Identity.Name ?? user.FindFirst("sub")?.Value ?? "user", role);
+        // The handlers for tokens and OpenID Connect rename "sub" by default.
+        Claim? subject = user.FindFirst("sub") ?? user.FindFirst(ClaimTypes.NameIdentifier);
+        return new Caller(user.Identity.Name ?? subject?.Value ?? "user", role);
     }
 
     private AccessRole UserNamed(string name) => EntryOf(name, Section) is { } known ? RoleNamed(known.Role) : AccessRole.None;

@@ -90,13 +90,24 @@ internal sealed partial class TokenValidator
             || _roleClaim.Split('.') is not [string outer, _, ..] path
             || !((JsonWebToken)result.SecurityToken).TryGetPayloadValue(outer, out JsonElement value))
             return roles;
-        foreach (string name in path.Skip(1))
+        return Below(value, path[1..]) switch
         {
-            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(name, out value))
-                return [];
+            { ValueKind: JsonValueKind.Array } all => all.EnumerateArray().Select(static role => role.ToString()),
+            { } one => [one.ToString()],
+            null => [],
+        };
+    }
+
+    /// <summary>A nested name may contain dots too, such as that of a client in <c>resource_access.bank.api.roles</c>.</summary>
+    private static JsonElement? Below(JsonElement value, string[] path)
+    {
+        for (int taken = 1; taken <= path.Length && value.ValueKind == JsonValueKind.Object; taken++)
+        {
+            if (value.TryGetProperty(string.Join('.', path[..taken]), out JsonElement inner) && Below(inner, path[taken..]) is { } found)
+                return found;
         }
 
-        return value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().Select(static role => role.ToString()) : [value.ToString()];
+        return path.Length == 0 ? value : null;
     }
 
     private static string Explain(Exception error) => error switch

@@ -217,7 +217,7 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
         {
             Protect(name, consensus);
             (consensus.AdminApi.JwtKeyFile, consensus.AdminApi.JwtAudience) = (file, "ledger");
-            consensus.AdminApi.JwtRoleClaim = "realm_access.roles";
+            consensus.AdminApi.JwtRoleClaim = "resource_access.bank.api.roles";
         });
         Assert.Equal((true, false), (await IsAcceptedAsync(key), await IsAcceptedAsync(next)));
 
@@ -231,8 +231,9 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
 
         async Task<bool> IsAcceptedAsync(RSA signer)
         {
-            var access = new Dictionary<string, object> { ["roles"] = (string[])["offline_access", "viewer"] };
-            string token = Token(signer, "issuer", "ledger", access, claim: "realm_access");
+            var roles = new Dictionary<string, object> { ["roles"] = (string[])["offline_access", "viewer"] };
+            var access = new Dictionary<string, object> { ["bank"] = new Dictionary<string, object>(), ["bank.api"] = roles };
+            string token = Token(signer, "issuer", "ledger", access, claim: "resource_access");
             return (await PostAsync(cluster, 0, "read", "Authorization", $"Bearer {token}")).Status == HttpStatusCode.OK;
         }
     }

@@ -5,6 +5,7 @@ using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
+using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Tests.Observability;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
@@ -50,6 +51,14 @@ public sealed class AuditTests
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => addition);
         await node.HoldsAsync("the record", () => Task.FromResult(node.Log.Messages.Any(static line =>
             line.Contains("ada lovelace at ") && line.Contains("was refused or failed"))));
+    }
+
+    [Fact]
+    public void A_user_without_a_name_is_known_by_the_subject_as_the_handlers_for_tokens_rename_it()
+    {
+        var user = new ClaimsPrincipal(new ClaimsIdentity([new Claim(ClaimTypes.NameIdentifier, "ada")], "oidc"));
+
+        Assert.Equal("ada", CallerAuthentication.ByApplication(user)?.Name);
     }
 
     [Fact]
