@@ -38,16 +38,24 @@ internal static class StaticComparison
     }
 
     /// <summary>The generated equality of a record compares its collections by reference.</summary>
-    private static ISymbol? CollectionIn(INamedTypeSymbol type) =>
+    private static ISymbol? CollectionIn(INamedTypeSymbol type, bool hasElements) =>
         type.IsRecord && type.GetMembers("Equals").All(static method => method.IsImplicitlyDeclared)
             ? type.GetMembers().OfType<IFieldSymbol>()
-                .Where(static field => !field.IsStatic && IsComparedByReference(field.Type))
+                .Where(field => !field.IsStatic && IsComparedByReference(field.Type) && (hasElements || !MayComeBackAsSame(field.Type)))
                 .Select(static field => field.AssociatedSymbol ?? field)
                 .FirstOrDefault()
             : null;
 
     private static bool IsComparedByReference(ITypeSymbol type) =>
         type is IArrayTypeSymbol || (SharedParts.IsCollection(type) && ObjectRoots.IsOfFramework(type));
+
+    /// <summary>Null and the empty immutable collections are the same after a restore.</summary>
+    private static bool MayComeBackAsSame(ITypeSymbol type) =>
+        type.NullableAnnotation == NullableAnnotation.Annotated || type.ContainingNamespace?.Name == "Immutable";
+
+    private static bool HasElements(ISymbol shared, Body body) => (body.Source?.InitialOf(shared) ?? [])
+        .SelectMany(static initial => initial.Value.DescendantsAndSelf())
+        .Any(static part => part is ICollectionExpressionOperation { Elements.IsEmpty: false });
 
     private static bool Report(IOperation value, IOperation kept, Body body, BodyFacts facts)
     {
@@ -62,7 +70,7 @@ internal static class StaticComparison
             || state is null || ObjectRoots.Of(state, body).Member is not { } member)
             return false;
         string? compared = SharedUses.HasIdentity(type) ? type.ToShortName()
-            : CollectionIn(type) is { } collection ? $"{type.ToShortName()}.{collection.Name}"
+            : CollectionIn(type, HasElements(shared, body)) is { } collection ? $"{type.ToShortName()}.{collection.Name}"
             : null;
         if (compared is null)
             return false;

@@ -55,7 +55,9 @@ internal static class ReplacedCollectionEmitter
         string value = $"this.{Escaped(member.Member)}";
         string comparer = type.Collection!.Comparer == CollectionComparer.None ? "" : ComparerOf(type, value);
         string own = $"{type.Collection.Create}{type.Collection.Arguments}({comparer})";
-        if (type.Collection.IsInterface)
+
+        // Only with an initializer has the writer checked that the value is of this type.
+        if (type.Collection.IsInterface && member.HasInitializer)
             own = $"({MemberFormat}.EmptyLike({value}) as {type.TypeName}) ?? {own}";
         code.Line(
             $"if (ReferenceEquals({value}, SnapshotCodecs.New.{Escaped(member.Member)}))",

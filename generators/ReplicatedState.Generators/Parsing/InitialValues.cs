@@ -21,7 +21,7 @@ internal static class InitialValues
         // A restore needs the field to replace a shared value, and fails without one. So only a plain case counts for such a property.
         return member is IPropertySymbol property && !StateParser.HasBackingField(property)
             ? ValuesIn(Constructors(machine), member).Any(IsName)
-            : initializers.Concat(ValuesIn(WithCalledMethods(machine), member)).Any(MayBeName);
+            : initializers.Concat(ValuesIn(WithCalledMethods(machine), member)).Any(MayExist);
     }
 
     /// <summary>Whether a constructor assigns the member. Unlike an initializer, it can access other members.</summary>
@@ -29,15 +29,17 @@ internal static class InitialValues
 
     private static bool IsName(ExpressionSyntax? value) => value is IdentifierNameSyntax or MemberAccessExpressionSyntax;
 
-    private static bool MayBeName(ExpressionSyntax? value) => value switch
+    /// <summary>Whether an expression may return an object that exists already. The generated code compares the references.</summary>
+    private static bool MayExist(ExpressionSyntax? value) => value switch
     {
-        ParenthesizedExpressionSyntax inner => MayBeName(inner.Expression),
-        CastExpressionSyntax cast => MayBeName(cast.Expression),
-        PostfixUnaryExpressionSyntax suppressed => MayBeName(suppressed.Operand),
-        ConditionalExpressionSyntax choice => MayBeName(choice.WhenTrue) || MayBeName(choice.WhenFalse),
-        BinaryExpressionSyntax both when both.IsKind(SyntaxKind.CoalesceExpression) => MayBeName(both.Left) || MayBeName(both.Right),
-        SwitchExpressionSyntax choice => choice.Arms.Any(static arm => MayBeName(arm.Expression)),
-        _ => value is ElementAccessExpressionSyntax || IsName(value),
+        ParenthesizedExpressionSyntax inner => MayExist(inner.Expression),
+        CastExpressionSyntax cast => MayExist(cast.Expression),
+        PostfixUnaryExpressionSyntax suppressed => MayExist(suppressed.Operand),
+        ConditionalExpressionSyntax choice => MayExist(choice.WhenTrue) || MayExist(choice.WhenFalse),
+        BinaryExpressionSyntax both when both.IsKind(SyntaxKind.CoalesceExpression) => MayExist(both.Left) || MayExist(both.Right),
+        BinaryExpressionSyntax cast when cast.IsKind(SyntaxKind.AsExpression) => MayExist(cast.Left),
+        SwitchExpressionSyntax choice => choice.Arms.Any(static arm => MayExist(arm.Expression)),
+        _ => value is ElementAccessExpressionSyntax or InvocationExpressionSyntax || IsName(value),
     };
 
     private static IEnumerable<SyntaxNode> Constructors(INamedTypeSymbol machine) => machine.InstanceConstructors

@@ -76,7 +76,8 @@ internal static class InstanceFields
                     + "give it an initializer, so that the constructor runs";
             assigned.UnionWith(ConstructionOf(declaring.OriginalDefinition)
                 .SelectMany(static code => code.DescendantNodes().OfType<AssignmentExpressionSyntax>())
-                .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax)
+                .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax
+                    && !StateParser.IsNullOrDefault(assignment.Right)) // that empties a cache
                 .Select(static assignment => assignment.Left)
                 .Select(static left => left is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } own ? own.Name : left)
                 .OfType<IdentifierNameSyntax>()

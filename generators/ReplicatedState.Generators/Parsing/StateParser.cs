@@ -153,7 +153,7 @@ internal static class StateParser
             _ => false,
         });
 
-    private static bool IsNullOrDefault(ExpressionSyntax value) => value switch
+    public static bool IsNullOrDefault(ExpressionSyntax value) => value switch
     {
         PostfixUnaryExpressionSyntax { Operand: var operand } => IsNullOrDefault(operand),
         _ => value.IsKind(SyntaxKind.NullLiteralExpression) || value.IsKind(SyntaxKind.DefaultLiteralExpression),

@@ -89,6 +89,9 @@ public sealed class SharedStateTests
         + "[Command] public bool IsFree(int seat) => !ReferenceEquals(⟦Nobody⟧, _players[seat]);")]
     [InlineData("public static readonly Tagged Free = new(\"\", [\"a\"]); [Command] public bool IsFree() => _lastTagged == ⟦Free⟧;")]
     [InlineData("public static readonly Tagged Free = new(\"\", [\"a\"]); [Command] public bool IsFree() => ⟦Free⟧.Equals(_lastTagged);")]
+    [InlineData(
+        "public sealed record Plan(System.Collections.Immutable.ImmutableList<int> Limits); [State] private Plan _plan = Free; "
+        + "public static readonly Plan Free = new([1]); [Command] public bool IsFree() => _plan == ⟦Free⟧;")]
     public Task Sharing_an_object_that_is_compared_by_reference_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1020", Head + members + "}");
 
@@ -129,6 +132,9 @@ public sealed class SharedStateTests
     [InlineData(
         "[State] private Named _turn = Nobody; public static readonly Named Nobody = new(\"\"); "
         + "[Command] public bool IsFree() => _turn.Equals(Nobody);")]
+    [InlineData(
+        "public sealed record Cart(System.Collections.Immutable.ImmutableList<int> Items, List<int>? Gifts); [State] private Cart? _cart; "
+        + "public static readonly Cart Empty = new([], null); [Command] public bool IsEmpty() => _cart == Empty;")]
     [InlineData(
         "public sealed record Unit(string Name); [State] private Unit _unit = Kilo; public static readonly Unit Kilo = new(\"kg\"); "
         + "[Command] public bool IsKilo() => _unit == Kilo;")]

@@ -269,6 +269,14 @@ public sealed class MachineShapeAnalyzerTests
         + "public sealed class Cube : Item { public Cube(int side) { Side = side; Volume = side * side; } public int Side { get; } }");
 
     [Fact]
+    public Task RSM0024_a_cache_of_the_base_class_that_a_setter_empties_is_not_reported() => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(),
+        Head
+        + Command
+        + "[State] private Order? _order; } public abstract class Entity { [IgnoreMember] protected string? Text; } "
+        + "public sealed class Order : Entity { public int Count { get; set { field = value; Text = null; } } }");
+
+    [Fact]
     public Task RSM0024_serialization_callbacks_that_are_never_called_are_reported() => ReportsAsync(
         "RSM0024",
         "Order implements IMessagePackSerializationCallbackReceiver, whose methods are never called; "

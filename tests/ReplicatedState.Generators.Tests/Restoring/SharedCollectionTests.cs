@@ -7,6 +7,7 @@ public sealed class SharedCollectionTests
     [InlineData("public Board() => Reset(); private void Reset() => UseDefaults(); private void UseDefaults() { _stages = Defaults; }")]
     [InlineData("public Board() => _stages = Defaults.Count > 0 ? Defaults : [];")]
     [InlineData("public Board() => _stages = (IReadOnlyList<string>)(Defaults ?? []);")]
+    [InlineData("public Board() => _stages = Get() as IReadOnlyList<string>; private static List<string> Get() => Defaults;")]
     public void A_restore_leaves_the_static_collection_unchanged(string constructor)
     {
         string source = $$"""
@@ -31,6 +32,33 @@ public sealed class SharedCollectionTests
             }
             """;
         Assert.Equal("x; todo,done", Trial.Run(source));
+    }
+
+    [Fact]
+    public void A_list_that_has_replaced_the_static_set_of_the_constructor_stays_a_list()
+    {
+        const string Source = """
+            [ReplicatedStateMachine("tags")]
+            public sealed partial class Tags
+            {
+                private static readonly HashSet<string> Defaults = ["a"];
+                [State] private IReadOnlyCollection<string> _tags;
+                public Tags() => _tags = Defaults;
+                [Command] public void Set(List<string> tags) => _tags = tags;
+                [Query] public string All() => string.Join(",", _tags);
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var tags = new InMemoryTagsClient();
+                    tags.SetAsync(["x", "x"]).AsTask().Wait();
+                    return Restart.Of(tags.Machine).All();
+                }
+            }
+            """;
+        Assert.Equal("x,x", Trial.Run(Source));
     }
 
     [Theory]
