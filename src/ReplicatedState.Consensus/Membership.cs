@@ -13,7 +13,8 @@ public sealed partial class RaftCore
     private bool _isRemoved;
 
     /// <summary>
-    /// True while members that the configuration in force removes still get entries: until it is committed, so that they learn of it.
+    /// True while members that the configuration in force removes still get entries: until it is committed, so that they learn of it. One
+    /// that misses it, as under a new leader, learns of it from the answer to its vote request.
     /// </summary>
     private bool _hasDeparting;
 

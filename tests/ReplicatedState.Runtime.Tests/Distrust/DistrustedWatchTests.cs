@@ -24,4 +24,21 @@ public sealed class DistrustedWatchTests : IDisposable
 
         Assert.All([waiting, later], watch => Assert.Equal((ReplyStatus.NotLeader, cluster.Leader.Name), (watch.Status, watch.LeaderName)));
     }
+
+    [Fact]
+    public void Without_a_leader_it_gives_a_refusal_that_clients_retry_and_names_its_own_trouble()
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { ReinstallQuarantined = false });
+        DivergingTally.Divergence = 1;
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        cluster.Leader.Kill();
+        cluster.RunUntil(() => diverging.Group()!.LeaderName is null);
+
+        TestCall watch = diverging.Watch(Tally.TextEvent, EventPosition.First);
+
+        Assert.Equal(ReplyStatus.NoLeader, watch.Status);
+        Assert.Contains("in quarantine", watch.Message, StringComparison.Ordinal);
+    }
 }

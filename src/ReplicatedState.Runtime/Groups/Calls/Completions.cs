@@ -32,6 +32,9 @@ internal sealed class Completions(
         set => Volatile.Write(ref _leader, value.Value);
     }
 
+    /// <summary>Whether this node leads the group, as far as the shard knows. Any thread.</summary>
+    public bool Leads { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Admits a call, which must be completed here. False if the node has too many under way; the refusal is counted.</summary>
     public bool TryAdmit(NodeRequest request)
     {
@@ -46,9 +49,9 @@ internal sealed class Completions(
     public void Complete(NodeRequest request, in NodeReply reply)
     {
         // The leader has the same events. A client behind a load balancer couldn't choose another node itself.
-        if (reply.Status == ReplyStatus.MachineHalted && request.Kind == RequestKind.Watch && !Leader.IsNone)
+        if (reply.Status == ReplyStatus.MachineHalted && request is { Kind: RequestKind.Watch, IsBoundToReplica: false } && !Leads)
         {
-            NotLeader(request);
+            NotLeader(request, reply.Message);
             return;
         }
 
@@ -84,12 +87,12 @@ internal sealed class Completions(
     public void WarnOfOverload(string why) => telemetry.WarnOfOverload(why);
 
     /// <summary>Refuses a call that was definitely not executed, because another node leads, or none.</summary>
-    public void NotLeader(NodeRequest request)
+    public void NotLeader(NodeRequest request, string? ownTrouble = null)
     {
         RaftId leader = Leader;
         if (leader.IsNone)
         {
-            Refuse(request, ReplyStatus.NoLeader, $"Group {group} has no leader that this node knows of.");
+            Refuse(request, ReplyStatus.NoLeader, $"Group {group} has no leader that this node knows of. {ownTrouble}".TrimEnd());
             return;
         }
 
