@@ -47,7 +47,7 @@ internal sealed class BackupCatalog(IBackupTarget target)
     /// <summary>
     /// The backups from before a time, except for the newest <paramref name="keep"/> of each cluster. Those are read in full, so that a
     /// damaged backup never displaces a good one. A file without a readable summary never expires: it may be of a later release.
-    /// Nor does one with later entries than those that stay, or another name of one that stays, to which a link may lead.
+    /// Nor does one with later entries or a later epoch than those that stay, or another name of one that stays, to which a link may lead.
     /// </summary>
     public async Task<IReadOnlyList<ListedBackup>> FindExpiredAsync(
         IEnumerable<ListedBackup> backups, long beforeMs, int keep, CancellationToken cancellationToken)
@@ -69,7 +69,9 @@ internal sealed class BackupCatalog(IBackupTarget target)
                     kept.Add(intact);
             }
 
-            expired.AddRange(left.Where(backup => IsOld(backup) && !IsKept(backup) && !kept.All(backup.Summary!.IsAheadOf)).Reverse());
+            expired.AddRange(left.Where(backup => IsOld(backup) && !IsKept(backup) && !IsLater(backup.Summary!)).Reverse());
+
+            bool IsLater(BackupSummary backup) => kept.All(backup.IsAheadOf) || kept.All(other => backup.Epoch > other.Epoch);
 
             bool IsKept(ListedBackup backup) =>
                 kept.Exists(same => same.Node == backup.Summary!.Node && same.SavedAtMs == backup.Summary.SavedAtMs);

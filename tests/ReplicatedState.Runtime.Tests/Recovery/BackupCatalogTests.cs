@@ -103,6 +103,24 @@ public sealed class BackupCatalogTests : IDisposable
     }
 
     [Fact]
+    public async Task Backups_of_nodes_that_have_missed_a_forced_recovery_make_none_from_after_it_expire()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        foreach (string name in (string[])["recovered", "missed", "newest"])
+        {
+            cluster.Issue(name);
+            cluster.RunFor(100);
+            await File.WriteAllBytesAsync(PathOf(name), cluster.OpenBackup(cluster.Leader).ToBytes());
+        }
+
+        var catalog = new BackupCatalog(new FolderBackupTarget(_folder));
+        ListedBackup[] all = [.. await catalog.ListAsync(default)];
+        all[0] = all[0] with { Summary = all[0].Summary! with { Epoch = 1 } };
+
+        Assert.Equal("missed.rsbackup", Assert.Single(await catalog.FindExpiredAsync(all, long.MaxValue, keep: 1, default)).Name);
+    }
+
+    [Fact]
     public async Task A_failed_write_leaves_nothing_and_what_a_crash_left_is_removed_when_it_is_old()
     {
         await File.WriteAllTextAsync(PathOf("crashed") + ".1.part", "");
