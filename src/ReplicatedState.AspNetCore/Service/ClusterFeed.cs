@@ -4,6 +4,7 @@ using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Administration;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Service;
@@ -22,6 +23,7 @@ internal sealed class ClusterFeed : IHostedService
     private readonly List<Reader<LeadershipInfo>> _ofLeadership = [];
     private readonly List<Reader<IReadOnlyList<NodeInfo>>> _ofMembers = [];
     private bool _wasStalled;
+    private volatile bool _hasCaughtUp;
 
     public ClusterFeed(
         ReplicatedNode node,
@@ -36,12 +38,12 @@ internal sealed class ClusterFeed : IHostedService
         _history = history;
         node.LeadershipChanged += group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
         node.LeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
-        node.RecordsChanged += () => Tell(_ofMembers, () => cluster.Describe(null).Nodes);
+        node.RecordsChanged += () => TellOfMembers(node);
         node.RecordsChanged += () => events.OnChanged(() => node.LastStatus);
         node.ConfigurationChanged += group =>
         {
             if (group.Name == cluster.MainGroup)
-                Tell(_ofMembers, () => cluster.Describe(null).Nodes);
+                TellOfMembers(node);
         };
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
@@ -106,6 +108,15 @@ internal sealed class ClusterFeed : IHostedService
     private static bool IsSame(LeadershipInfo last, LeadershipInfo next) =>
         last.Group == next.Group && last.Term == next.Term && last.LeaderId == next.LeaderId && last.CurrentRole == next.CurrentRole
         && last.IsLeader == next.IsLeader;
+
+    /// <summary>A starting node replays the changes of the past. A reader would take an old removal for a new one.</summary>
+    private void TellOfMembers(ReplicatedNode node)
+    {
+        if (!_hasCaughtUp && node.LastStatusOf(GroupId.System).Groups is not [{ HasCaughtUp: true }])
+            return;
+        _hasCaughtUp = true;
+        Tell(_ofMembers, () => _cluster.Describe(null).Nodes);
+    }
 
     /// <summary>A shard that stands still can't report that its groups may have other leaders, nor afterwards that they haven't.</summary>
     private void TellOfStalls(ReplicatedNode node)
