@@ -20,12 +20,16 @@ internal static class InitialValues
 
         // A restore needs the field to replace a shared value, and fails without one. So only a plain case counts for such a property.
         return member is IPropertySymbol property && !StateParser.HasBackingField(property)
-            ? ValuesIn(Constructors(machine), member).Any(IsName)
-            : initializers.Concat(ValuesIn(WithCalledMethods(machine), member)).Any(MayExist);
+            ? Assignments(Constructors(machine), member).Any(static assignment => IsName(assignment.Right))
+            : Assignments(WithCalledMethods(machine), member)
+                .Where(static assignment => assignment.Left is not ElementAccessExpressionSyntax)
+                .Select(static assignment => assignment.Right)
+                .Concat(initializers)
+                .Any(MayExist);
     }
 
     /// <summary>Whether a constructor assigns the member. Unlike an initializer, it can access other members.</summary>
-    public static bool IsSetByConstructor(INamedTypeSymbol machine, ISymbol member) => ValuesIn(Constructors(machine), member).Any();
+    public static bool IsSetByConstructor(INamedTypeSymbol machine, ISymbol member) => Assignments(Constructors(machine), member).Any();
 
     private static bool IsName(ExpressionSyntax? value) => value is IdentifierNameSyntax or MemberAccessExpressionSyntax;
 
@@ -65,10 +69,9 @@ internal static class InitialValues
         return code;
     }
 
-    private static IEnumerable<ExpressionSyntax> ValuesIn(IEnumerable<SyntaxNode> code, ISymbol member) => code
+    private static IEnumerable<AssignmentExpressionSyntax> Assignments(IEnumerable<SyntaxNode> code, ISymbol member) => code
         .SelectMany(static body => body.DescendantNodes().OfType<AssignmentExpressionSyntax>())
         .Where(assignment => assignment.Left.DescendantNodesAndSelf()
             .OfType<IdentifierNameSyntax>()
-            .Any(name => name.Identifier.ValueText == member.Name))
-        .Select(static assignment => assignment.Right);
+            .Any(name => name.Identifier.ValueText == member.Name));
 }

@@ -48,6 +48,7 @@ internal sealed class ClusterFeed : IHostedService
         health.Changed += failure => events.OnHealthChanged(configuration.NodeName, failure);
         health.Checking += () => events.CheckConnections(() => node.LastStatus);
         health.Checking += () => TellOfStalls(node);
+        health.Checking += () => TellOfMembersWithoutLeader(node);
         node.OnSupersededChanged = () => TellOfStalls(node);
         node.OnReplicaChanged = change => events.OnReplicaChanged(configuration.NodeName, change);
         lifetime.ApplicationStarted.Register(() => events.Emit(ConsensusEventKind.NodeStarted, configuration.NodeName));
@@ -116,6 +117,13 @@ internal sealed class ClusterFeed : IHostedService
             return;
         _hasCaughtUp = true;
         Tell(_ofMembers, () => _cluster.Describe(null).Nodes);
+    }
+
+    /// <summary>A node that starts without a leader can't catch up, so readers get the members of its own log.</summary>
+    private void TellOfMembersWithoutLeader(ReplicatedNode node)
+    {
+        if (!_hasCaughtUp && node.LastStatusOf(GroupId.System).Groups is [{ Leader.IsNone: true } own] && own.Applied >= own.Commit)
+            Tell(_ofMembers, () => _cluster.Describe(null).Nodes);
     }
 
     /// <summary>A shard that stands still can't report that its groups may have other leaders, nor afterwards that they haven't.</summary>

@@ -8,27 +8,48 @@ namespace ReplicatedState.AspNetCore.Tests.Service;
 
 public sealed class MembershipReplayTests
 {
+    private readonly ConcurrentDictionary<string, Watcher> _watchers = new();
+
     [Fact]
     public async Task A_watcher_on_a_restarted_node_is_not_told_the_members_of_the_past()
     {
-        var watchers = new ConcurrentDictionary<string, Watcher>();
-        await using ShopCluster cluster = await ShopCluster.FormAsync((builder, name) =>
-            builder.Services.AddHostedService(services => watchers[name] = ActivatorUtilities.CreateInstance<Watcher>(services)));
+        await using ShopCluster cluster = await FormAsync(checkInterval: "1h");
         IConsensusService service = cluster.Get<IConsensusService>("n1");
         await cluster.StartAsync("n4");
         await service.AddNodeAsync("n4", "127.0.0.1", cluster.PeerPortOf("n4"));
-        await Eventually.HoldsAsync("n3 to know n4", () => Task.FromResult(watchers["n3"].Seen.Contains("n1 n2 n3 n4")), static () => "");
+        await SeesAsync("n3", "n1 n2 n3 n4");
         await cluster.StopAsync("n3");
         await service.RemoveNodeAsync("n4");
 
         await cluster.StartAsync("n3");
         await cluster.ReadyAsync("n3");
 
-        ConcurrentQueue<string> seen = watchers["n3"].Seen;
-        await Eventually.HoldsAsync(
-            "the members", () => Task.FromResult(seen.LastOrDefault() == "n1 n2 n3"), () => string.Join("; ", seen));
-        Assert.DoesNotContain("n1 n2 n3 n4", seen);
+        await SeesAsync("n3", "n1 n2 n3");
+        Assert.DoesNotContain("n1 n2 n3 n4", _watchers["n3"].Seen);
     }
+
+    [Fact]
+    public async Task A_watcher_on_a_node_that_starts_without_a_quorum_is_told_the_members_of_its_log()
+    {
+        await using ShopCluster cluster = await FormAsync(checkInterval: "200ms");
+        foreach (string name in ShopCluster.Founders)
+            await cluster.StopAsync(name);
+
+        await cluster.StartAsync("n1");
+
+        await SeesAsync("n1", "n1 n2 n3");
+    }
+
+    private Task<ShopCluster> FormAsync(string checkInterval) => ShopCluster.FormAsync((builder, name) =>
+    {
+        builder.Configuration["consensus:health:check_interval"] = checkInterval;
+        builder.Services.AddHostedService(services => _watchers[name] = ActivatorUtilities.CreateInstance<Watcher>(services));
+    });
+
+    private Task SeesAsync(string name, string members) => Eventually.HoldsAsync(
+        $"{name} to see {members}",
+        () => Task.FromResult(_watchers[name].Seen.LastOrDefault() == members),
+        () => string.Join("; ", _watchers[name].Seen));
 
     /// <summary>Begins to watch when the host creates it, before the node starts.</summary>
     private sealed class Watcher : BackgroundService

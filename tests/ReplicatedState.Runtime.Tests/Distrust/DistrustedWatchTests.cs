@@ -26,7 +26,7 @@ public sealed class DistrustedWatchTests : IDisposable
     }
 
     [Fact]
-    public void Without_a_leader_it_gives_a_refusal_that_clients_retry_and_names_its_own_trouble()
+    public void It_lets_watches_wait_for_an_election_and_ends_them_if_no_leader_comes()
     {
         TestCluster cluster =
             DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { ReinstallQuarantined = false });
@@ -35,10 +35,14 @@ public sealed class DistrustedWatchTests : IDisposable
         cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
         cluster.Leader.Kill();
         cluster.RunUntil(() => diverging.Group()!.LeaderName is null);
+        cluster.Nodes.Single(node => node != diverging && node.Running is not null).Kill(); // the candidate
 
         TestCall watch = diverging.Watch(Tally.TextEvent, EventPosition.First);
 
         Assert.Equal(ReplyStatus.NoLeader, watch.Status);
         Assert.Contains("in quarantine", watch.Message, StringComparison.Ordinal);
+
+        cluster.RunFor(5 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
+        Assert.Equal(ReplyStatus.MachineHalted, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
     }
 }

@@ -19,21 +19,31 @@ internal sealed class Completions(
     CallStatistics statistics,
     CallTelemetry telemetry)
 {
+    /// <summary>After so many, the whole group may be halted or in quarantine, and a watch has to report that.</summary>
+    private const int ElectionsAwaited = 5;
+
     private ulong _leader;
+    private long _electionEndsMs = long.MinValue;
     private int _calls;
 
     /// <summary>Counts the calls.</summary>
     public CallStatistics Statistics => statistics;
 
     /// <summary>The other node that leads the group, as far as the shard knows; none if this node leads. Any thread.</summary>
-    public RaftId Leader
-    {
-        get => new(Volatile.Read(ref _leader));
-        set => Volatile.Write(ref _leader, value.Value);
-    }
+    public RaftId Leader => new(Volatile.Read(ref _leader));
 
-    /// <summary>Whether this node leads the group, as far as the shard knows. Any thread.</summary>
-    public bool Leads { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+    /// <summary>Whether another node leads, or did so until an election that may still end. Any thread.</summary>
+    private bool ExpectsOtherLeader => !Leader.IsNone || node.Clock.MonotonicMs < Volatile.Read(ref _electionEndsMs);
+
+    /// <summary>Takes the other node that leads the group; none if this node leads, or none does.</summary>
+    public void OnLeaderChanged(RaftId other, bool leads, long nowMs)
+    {
+        if (leads)
+            Volatile.Write(ref _electionEndsMs, long.MinValue);
+        else if (!Leader.IsNone)
+            Volatile.Write(ref _electionEndsMs, nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs));
+        Volatile.Write(ref _leader, other.Value);
+    }
 
     /// <summary>Admits a call, which must be completed here. False if the node has too many under way; the refusal is counted.</summary>
     public bool TryAdmit(NodeRequest request)
@@ -49,7 +59,9 @@ internal sealed class Completions(
     public void Complete(NodeRequest request, in NodeReply reply)
     {
         // The leader has the same events. A client behind a load balancer couldn't choose another node itself.
-        if (reply.Status == ReplyStatus.MachineHalted && request is { Kind: RequestKind.Watch, IsBoundToReplica: false } && !Leads)
+        if (reply.Status == ReplyStatus.MachineHalted
+            && request is { Kind: RequestKind.Watch, IsBoundToReplica: false }
+            && ExpectsOtherLeader)
         {
             NotLeader(request, reply.Message);
             return;
