@@ -104,7 +104,8 @@ internal sealed class GroupParts
         var sentences = new DistrustSentences(node, group, own, services.Distrust);
         Hasher = new StateHasher(node, group, Machine, Loans, Apply, own, states);
         Confirmation = new HashConfirmation(node, group, Core, applied, Reports, services.Sender, log.Snapshot.Index);
-        Trust = new ReplicaTrust(node, group, view, Core, Machine, own, Confirmation, sentences, Calls, services.Snapshots, mail);
+        Trust = new ReplicaTrust(
+            node, group, view, Core, Machine, own, Confirmation, sentences, Calls, Completions, services.Snapshots, mail);
         var witnesses = new Witnesses(Core, patienceMs: 2L * raft.ElectionTimeoutMaxMs);
         var orders = new StateHashOrders(Core, own, Reports, firstPauseMs: 2L * raft.ElectionTimeoutMaxMs);
         Comparison = new LeaderComparison(

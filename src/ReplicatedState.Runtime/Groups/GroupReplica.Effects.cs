@@ -83,7 +83,8 @@ internal sealed partial class GroupReplica
         Parts.Reports.Clear();
         Parts.Succession.OnLeaderChanged(state.Leader, nowMs);
         Parts.Comparison.OnLeaderChanged(state.Leader);
-        Parts.Completions.OnLeaderChanged(leads ? RaftId.None : state.Leader, leads, nowMs);
+        Parts.Completions.OnLeaderChanged(
+            leads ? RaftId.None : state.Leader, leads, Parts.Trust.Standing == ReplicaStanding.Trusted, nowMs);
         Parts.Reads.OnLeaderChanged(leads ? state.Term : 0);
         Parts.Proposals.OnLeaderChanged(leads, nowMs);
         _services.Node.Log.RoleChanged(

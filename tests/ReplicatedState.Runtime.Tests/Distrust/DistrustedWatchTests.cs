@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -44,5 +45,44 @@ public sealed class DistrustedWatchTests : IDisposable
 
         cluster.RunFor(5 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
         Assert.Equal(ReplyStatus.MachineHalted, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
+    }
+
+    [Fact]
+    public void A_leader_that_is_not_trusted_lets_its_watches_wait_for_its_successor()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        DivergingCluster.MakeLeader(cluster, diverging);
+        TestCall waiting = diverging.Watch(Tally.TextEvent, EventPosition.First);
+        cluster.RunFor(10);
+
+        StandoffSteps.Diverge(cluster);
+        cluster.RunUntil(() => waiting.IsComplete);
+
+        Assert.Equal(ReplyStatus.NoLeader, waiting.Status);
+    }
+
+    [Fact]
+    public void A_node_that_starts_in_quarantine_lets_watches_wait_until_it_can_have_heard_a_leader()
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { ReinstallQuarantined = false });
+        StandoffSteps.Diverge(cluster);
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        cluster.RunFor(100);
+        cluster.Nodes.ForEach(static node => node.Kill());
+        diverging.Start();
+        cluster.RunFor(DivergingCluster.Raft.ElectionTimeoutMaxMs);
+
+        Assert.Equal([ReplyStatus.NoLeader, ReplyStatus.NoLeader], Watch());
+        cluster.RunFor(5 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
+        Assert.Equal([ReplyStatus.MachineHalted, ReplyStatus.MachineHalted], Watch());
+
+        ReplyStatus[] Watch()
+        {
+            TestCall[] watches =
+                [diverging.Watch(Tally.TextEvent, EventPosition.First), diverging.Watch(Tally.TextEvent, EventPosition.Now)];
+            cluster.RunUntil(() => watches.All(static watch => watch.IsComplete));
+            return [.. watches.Select(static watch => watch.Status)];
+        }
     }
 }

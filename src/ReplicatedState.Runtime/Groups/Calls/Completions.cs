@@ -23,7 +23,8 @@ internal sealed class Completions(
     private const int ElectionsAwaited = 5;
 
     private ulong _leader;
-    private long _electionEndsMs = long.MinValue;
+    private long _electionEndsMs = ElectionEndsMs(node, node.Clock.MonotonicMs);
+    private bool _leads;
     private int _calls;
 
     /// <summary>Counts the calls.</summary>
@@ -32,18 +33,22 @@ internal sealed class Completions(
     /// <summary>The other node that leads the group, as far as the shard knows; none if this node leads. Any thread.</summary>
     public RaftId Leader => new(Volatile.Read(ref _leader));
 
-    /// <summary>Whether another node leads, or did so until an election that may still end. Any thread.</summary>
+    /// <summary>Whether another node leads, or an election may still choose one. Any thread.</summary>
     private bool ExpectsOtherLeader => !Leader.IsNone || node.Clock.MonotonicMs < Volatile.Read(ref _electionEndsMs);
 
     /// <summary>Takes the other node that leads the group; none if this node leads, or none does.</summary>
-    public void OnLeaderChanged(RaftId other, bool leads, long nowMs)
+    public void OnLeaderChanged(RaftId other, bool leads, bool isTrusted, long nowMs)
     {
-        if (leads)
+        if (leads && isTrusted)
             Volatile.Write(ref _electionEndsMs, long.MinValue);
-        else if (!Leader.IsNone)
-            Volatile.Write(ref _electionEndsMs, nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs));
+        else if (leads || _leads || !Leader.IsNone)
+            ExpectOtherLeader(nowMs);
+        _leads = leads;
         Volatile.Write(ref _leader, other.Value);
     }
+
+    /// <summary>Lets the watches that this replica can't serve wait for an election.</summary>
+    public void ExpectOtherLeader(long nowMs) => Volatile.Write(ref _electionEndsMs, ElectionEndsMs(node, nowMs));
 
     /// <summary>Admits a call, which must be completed here. False if the node has too many under way; the refusal is counted.</summary>
     public bool TryAdmit(NodeRequest request)
@@ -132,6 +137,9 @@ internal sealed class Completions(
             Statistics.Count(status, tookUs);
         telemetry.Measure(RequestKind.Query, status, tookUs);
     }
+
+    private static long ElectionEndsMs(NodeContext node, long nowMs) =>
+        nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs);
 
     private void Count(NodeRequest request, in NodeReply reply)
     {

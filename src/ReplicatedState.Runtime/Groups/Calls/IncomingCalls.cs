@@ -72,12 +72,21 @@ internal sealed class IncomingCalls(
         if (request.DeadlineMs <= nowMs)
             completions.Refuse(request, ReplyStatus.DeadlineExceeded, "The deadline passed before the call was taken up.");
         else if (isRead && (trust.Standing != ReplicaStanding.Trusted || machine.WhyStateless is not null) && core.Role != RaftRole.Leader)
-            completions.NotLeader(request); // the leader has a state to answer from
+            LeaveToLeader(request);
         else if (request.Kind == RequestKind.Query)
             queries.Take(request);
         else if (request.Kind == RequestKind.Watch)
             watches.Take(request, nowMs);
         else
             proposals.Take(request);
+    }
+
+    /// <summary>The leader has a state to answer from. A watch has no deadline, so it gets the halt if no leader is expected.</summary>
+    private void LeaveToLeader(NodeRequest read)
+    {
+        if (read is { Kind: RequestKind.Watch, IsBoundToReplica: false } && (machine.HaltReason ?? machine.WhyStateless) is { } why)
+            completions.Refuse(read, ReplyStatus.MachineHalted, why);
+        else
+            completions.NotLeader(read);
     }
 }

@@ -24,6 +24,7 @@ internal sealed class ReplicaTrust(
     HashConfirmation confirmation,
     DistrustSentences sentences,
     PendingCalls calls,
+    Completions completions,
     SnapshotWorker files,
     GroupMail mail)
 {
@@ -262,6 +263,8 @@ internal sealed class ReplicaTrust(
             node.OnReplicaChanged(new ReplicaChange(ReplicaChangeKind.QuarantineEnded, group.Name));
         Standing = standing;
         Sentence = sentence;
+        if (standing != ReplicaStanding.Trusted && core.Role == RaftRole.Leader)
+            completions.ExpectOtherLeader(core.Clock.MonotonicMs); // the doubt ends, or this replica hands its leadership over
         machine.Distrust(sentence.Length == 0 ? null : sentence, freeze: standing == ReplicaStanding.Quarantined);
         if (standing != ReplicaStanding.Trusted)
             calls.Abandon(ReplyStatus.MachineHalted, sentence);
