@@ -60,12 +60,16 @@ internal sealed class GroupReconciler(NodeContext node, ClusterView view, GroupD
     public bool HaveAllArrived(SystemState cluster) => HasArrived(GroupId.System, cluster) && HaveMachinesArrived(cluster);
 
     /// <summary>A group in which no other voter has a usable state; null if none is known. Only leaders know others' states.</summary>
-    public string? GroupThatNeeds(RaftId member)
+    /// <param name="member">The member that is to leave.</param>
+    /// <param name="answers">Whether another member runs. One that is down can't report that its state is unusable.</param>
+    public string? GroupThatNeeds(RaftId member, Func<RaftId, bool> answers)
     {
         foreach (GroupReplica replica in replicas.All)
         {
             GroupStatus status = replica.Status;
-            if (status.BinaryVersion > 0 && status.Configuration.Members().Where(id => IsUsable(status, id)).SequenceEqual([member]))
+            if (status.BinaryVersion > 0
+                && IsUsable(status, member)
+                && !status.Configuration.Members().Any(other => other != member && answers(other) && IsUsable(status, other)))
                 return status.Name;
         }
 

@@ -11,7 +11,7 @@ namespace ReplicatedState.Runtime.Administration;
 internal sealed class QuorumCheck(NodeContext node, PeerRegistry peers, GroupReconciler groups, DiskSpace space)
 {
     /// <summary>Whether a member is this node, or is connected to it.</summary>
-    public bool Answers(Member member) => member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true };
+    public bool Answers(Member member) => Answers(member.Id);
 
     /// <summary>Whether another member's removal waits for a majority of the remaining voters, and this one is missing.</summary>
     public bool HoldsUpRemoval(SystemState cluster, Member member) =>
@@ -49,8 +49,10 @@ internal sealed class QuorumCheck(NodeContext node, PeerRegistry peers, GroupRec
         if (reachable <= voters / 2)
             return $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
                 + "and take entries now, so no change could be committed.";
-        return groups.GroupThatNeeds(leaving.Id) is { } group
-            ? $"Besides '{leaving.Name}', no voter has a usable state of the group '{group}': they are halted or in quarantine."
+        return groups.GroupThatNeeds(leaving.Id, Answers) is { } group
+            ? $"Besides '{leaving.Name}', no voter has a usable state of the group '{group}': they are halted or in quarantine, or down."
             : null;
     }
+
+    private bool Answers(RaftId member) => member == node.Identity.RaftId || peers.Find(member) is { IsConnected: true };
 }

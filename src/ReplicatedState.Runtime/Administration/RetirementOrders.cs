@@ -42,7 +42,8 @@ internal sealed class RetirementOrders(ClusterView view, VersionOrders versions)
         catch (CommandRejectedException rejection)
         {
             // The rules that will decide about the entry are checked before it is proposed.
-            return Refuse(rejection.Message);
+            return Refuse(
+                rejection.Code == "machine_in_use" ? $"{rejection.Message} If it is gone for good, remove it." : rejection.Message);
         }
 
         if (nowMs < open.RepeatAtMs)

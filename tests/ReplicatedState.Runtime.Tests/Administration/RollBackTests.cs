@@ -63,6 +63,26 @@ public sealed class RollBackTests
         Done(_cluster, able.Administer(AdministrationAction.RemoveMember, _cluster.Nodes[0].Name));
     }
 
+    [Fact]
+    public void A_voter_that_is_down_does_not_count_as_having_the_version()
+    {
+        var cluster = new TestCluster(5);
+        cluster.Nodes.ForEach(Install<Second>);
+        cluster.RunUntil(() => cluster.IsSettled);
+        Add(cluster, "a", 1);
+        TestNode able = cluster.Nodes[3];
+        cluster.Nodes[4].Kill();
+        cluster.Nodes[..3].ForEach(Install<First>);
+        cluster.RunFor(2000);
+        if (!able.Leads(SystemMachine.MachineName))
+            Done(cluster, able.Administer(AdministrationAction.TransferLeadership, able.Name, group: SystemMachine.MachineName));
+
+        TestNode.Order removal = able.Administer(AdministrationAction.RemoveMember, able.Name);
+        cluster.RunUntil(() => removal.Outcome is not null);
+
+        Assert.Contains("Besides 'n4', no voter has a usable state", removal.Outcome!.Message, StringComparison.Ordinal);
+    }
+
     private static void Install<TVersion>(TestNode node)
         where TVersion : ISourceVersion
     {

@@ -1,5 +1,7 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Runtime.Tests.Administration;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Wire;
 using ReplicatedState.Testing;
@@ -36,6 +38,36 @@ public sealed class SecondFaultTests : IDisposable
         cluster.RunFor(100);
         Keep(leader);
         AssertEnds(cluster);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_doubt_goes_to_the_operator_if_the_deciding_voter_is_removed(bool wasReadmissionBegun)
+    {
+        TestCluster cluster = DivergingCluster.Start(
+            3, out TestNode diverging, TestCluster.Raft with { SnapshotThreshold = 20, TrailingLogs = 0 });
+        TestNode leader = cluster.Leader;
+        TestNode third = KillThird(cluster, diverging);
+        Add(cluster, 40);
+        DoubtStates(cluster, diverging);
+        Assert.Contains("remove it by force", leader.Group()!.Quarantine, StringComparison.Ordinal);
+        if (wasReadmissionBegun)
+        {
+            third.Wipe();
+            third.Start();
+            TestNode.Order readmission = leader.Administer(AdministrationAction.ReplaceMember, third.Name);
+            cluster.RunUntil(() => readmission.Outcome is not null);
+            Assert.NotEqual(AdministrationStatus.Done, readmission.Outcome!.Status);
+        }
+
+        MembershipSteps.Done(cluster, leader.Administer(AdministrationAction.RemoveMember, third.Name, force: true));
+
+        cluster.RunUntil(() => NamesNoMajority(leader) && NamesNoMajority(diverging));
+        cluster.RunFor(100);
+        Keep(leader);
+        cluster.RunFor(1_000);
+        cluster.RunUntil(() => leader.Group() is { Quarantine: null } && diverging.Group() is { Quarantine: null });
     }
 
     [Fact]

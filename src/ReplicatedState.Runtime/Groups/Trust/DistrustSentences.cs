@@ -25,7 +25,8 @@ internal sealed class DistrustSentences(NodeContext node, ClusterGroup group, Ow
     public string Doubt(in Verdict verdict, string other) => string.Create(
         CultureInfo.InvariantCulture,
         $"{Who} answers nothing for now: at entry {verdict.At.Index} its {(verdict.Hash == HashKind.Apply ? "apply hash" : "state")} "
-        + $"differs from that of '{other}', and it isn't known yet what a majority of the voters has. Start the voters that are down.");
+        + $"differs from that of '{other}', and it isn't known yet what a majority of the voters has. Start the voters that are down. "
+        + $"If one is gone for good, remove it by force before you add another: an empty node can't decide.");
 
     public string NoHandover() =>
         $"{Who} is in quarantine, and refuses its vote to a candidate that lacks entries which are compacted here. It can't send its state "
