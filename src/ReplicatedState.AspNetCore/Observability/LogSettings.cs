@@ -23,16 +23,22 @@ internal sealed class LogSettings(LiveOptions live) :
         // A rule for a provider beats every rule for all providers, so each provider that has rules gets these, too.
         foreach (string? provider in options.Rules.Select(static rule => rule.ProviderName).Append(null).Distinct().ToArray())
         {
+            // A provider that is switched off stays so, and one with a filter, such as the Windows Event Log, keeps it.
+            LoggerFilterRule? limit = provider is null
+                ? null
+                : options.Rules.LastOrDefault(rule => rule.ProviderName == provider && rule.CategoryName is null);
+            if (limit is { LogLevel: LogLevel.None })
+                continue;
             if (Logging.Level is { } level)
             {
-                options.Rules.Add(new LoggerFilterRule(provider, "ReplicatedState", level, null));
+                options.Rules.Add(new LoggerFilterRule(provider, "ReplicatedState", level, limit?.Filter));
                 options.Rules.Insert(0, new LoggerFilterRule(provider, Core, LogLevel.None, null));
                 // Who changed the cluster isn't noise that a higher level should hide.
-                options.Rules.Insert(0, new LoggerFilterRule(provider, "ReplicatedState.Audit", LogLevel.Information, null));
+                options.Rules.Insert(0, new LoggerFilterRule(provider, "ReplicatedState.Audit", LogLevel.Information, limit?.Filter));
             }
 
             if (Logging.LogRaftDetails)
-                options.Rules.Add(new LoggerFilterRule(provider, Core, LogLevel.Debug, null));
+                options.Rules.Add(new LoggerFilterRule(provider, Core, LogLevel.Debug, limit?.Filter));
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class MemberWatch(
             if (!ReferenceEquals(cluster, _seen)
                 && _seen.Members.TryGetValue(member.Id, out Member? before)
                 && before.PeerAddress != member.PeerAddress)
-                node.Log.Refused($"Member '{member.Name}' moved from {before.PeerAddress} to {member.PeerAddress}.");
+                node.Log.MemberMoved(member.Name, before.PeerAddress, member.PeerAddress);
             LookAt(member, nowMs);
         }
 

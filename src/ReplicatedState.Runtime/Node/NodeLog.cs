@@ -249,4 +249,7 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(58, LogLevel.Warning, "Group {Group} ({GroupName}): a query threw. This warning is logged at most once a minute")]
     public partial void QueryFailed(Exception exception, GroupId group, string groupName);
+
+    [LoggerMessage(91, LogLevel.Warning, "Member '{Name}' moved from {Before} to {Address}.")]
+    public partial void MemberMoved(string name, string before, string address);
 }

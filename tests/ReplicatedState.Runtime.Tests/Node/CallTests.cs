@@ -174,6 +174,24 @@ public sealed class CallTests
         Assert.Equal(2, node.Log.Count("a query threw"));
     }
 
+    [Theory]
+    [InlineData("the command at")]
+    [InlineData("the command of timer")]
+    public void A_hundred_failures_of_commands_are_logged_in_a_minute(string text)
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        TestNode node = cluster.Leader;
+        byte[] failing = text == "the command at" ? Tally.Throw("thing") : Tally.Schedule(1, Tally.Reject("no", "not today"));
+
+        foreach (int logged in new[] { 100, 200 })
+        {
+            for (int i = 0; i < 150; i++)
+                node.Command(failing);
+            cluster.RunFor(61_000);
+            Assert.Equal(logged, node.Log.Count(text));
+        }
+    }
+
     [Fact]
     public void A_logger_that_throws_at_a_failed_command_stops_no_node()
     {

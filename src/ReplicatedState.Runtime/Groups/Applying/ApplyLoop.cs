@@ -34,11 +34,11 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private readonly Completions _completions;
     private readonly SnapshotBacklog _backlog;
     private readonly SlowCallLog _slowCalls;
+    private readonly FailedCallLog _failedCalls;
     private readonly ApplyBatch _batch;
     private readonly Entry[] _window = new Entry[StretchEntries];
     private readonly CallCost _cost = new();
     private readonly CallCost _queryCost = new();
-    private readonly OnceAMinute _queryWarning = new();
     private ApplyPace _pace;
     private ApplyPace _queryPace;
     private long _lentAtUs;
@@ -62,6 +62,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
         _completions = completions;
         _backlog = backlog;
         _slowCalls = slowCalls;
+        _failedCalls = new FailedCallLog(node, group);
         _batch = new ApplyBatch(queries, completions, node.Clock);
         _pace = _queryPace = new ApplyPace(isTrusted: group.Id == GroupId.System, graveUs: node.Options.Raft.TickMs * 1000L);
         Costs = costs;
@@ -162,21 +163,11 @@ internal sealed partial class ApplyLoop : IApplyObserver
             _waiters.OnApplied(index, term, reply);
     }
 
-    void IApplyObserver.OnTimerFired(ulong index, TimerId timer, in NodeReply reply)
-    {
-        // No call waits for the reply, so a rejection goes to the log.
-        if (reply.Status == ReplyStatus.Rejected)
-            _node.Log.TimerRejected(_group.Id, _group.Name, timer.Value, index, reply.Code, reply.Message);
-    }
+    void IApplyObserver.OnTimerFired(ulong index, TimerId timer, in NodeReply reply) => _failedCalls.OnTimerFired(index, timer, reply);
 
-    void IApplyObserver.OnCommandFailed(ulong index, Exception exception) =>
-        _node.Log.CommandFailed(exception, _group.Id, _group.Name, index);
+    void IApplyObserver.OnCommandFailed(ulong index, Exception exception) => _failedCalls.OnCommandFailed(index, exception);
 
-    void IApplyObserver.OnQueryFailed(Exception exception)
-    {
-        if (_queryWarning.IsDue(_node.Clock.MonotonicUs))
-            _node.Log.QueryFailed(exception, _group.Id, _group.Name);
-    }
+    void IApplyObserver.OnQueryFailed(Exception exception) => _failedCalls.OnQueryFailed(exception);
 
     void IApplyObserver.OnHalted(ulong index, string reason, Exception? cause) =>
         _node.Log.MachineHalted(cause, _group.Id, _group.Name, reason);

@@ -1,0 +1,52 @@
+using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.SystemGroup;
+
+namespace ReplicatedState.Runtime.Groups;
+
+/// <summary>Logs the failures of a machine's calls, up to a limit for each minute.</summary>
+/// <remarks>One batch can hold a thousand failing commands, and a full console log blocks the applying thread of every replica.</remarks>
+internal sealed class FailedCallLog(NodeContext node, ClusterGroup group)
+{
+    private readonly OnceAMinute _queries = new();
+    private readonly Allowance _commands = new();
+    private readonly Allowance _timers = new();
+
+    /// <summary>For the thread that applies.</summary>
+    public void OnCommandFailed(ulong index, Exception exception)
+    {
+        if (_commands.TryTake(node.Clock.MonotonicUs))
+            node.Log.CommandFailed(exception, group.Id, group.Name, index);
+    }
+
+    /// <summary>No call waits for the reply to a timer, so a rejection goes to the log. For the thread that applies.</summary>
+    public void OnTimerFired(ulong index, TimerId timer, in NodeReply reply)
+    {
+        if (reply.Status == ReplyStatus.Rejected && _timers.TryTake(node.Clock.MonotonicUs))
+            node.Log.TimerRejected(group.Id, group.Name, timer.Value, index, reply.Code, reply.Message);
+    }
+
+    /// <summary>Any thread.</summary>
+    public void OnQueryFailed(Exception exception)
+    {
+        if (_queries.IsDue(node.Clock.MonotonicUs))
+            node.Log.QueryFailed(exception, group.Id, group.Name);
+    }
+
+    private sealed class Allowance
+    {
+        private const int MessagesMax = 100;
+        private readonly OnceAMinute _renewal = new();
+        private int _left;
+
+        public bool TryTake(long nowUs)
+        {
+            if (_renewal.IsDue(nowUs))
+                _left = MessagesMax;
+            if (_left == 0)
+                return false;
+            _left--;
+            return true;
+        }
+    }
+}
