@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
@@ -45,6 +46,7 @@ internal sealed class PeerServer(
     ServerEndpoints application,
     TolerantLoggers loggers) : IAsyncDisposable, IDisposable
 {
+    private const string UntracedName = "PeerServer";
     private const int AirPlayPort = 7000;
     private const int StreamWindowBytes = 4 * 1024 * 1024;
 
@@ -113,6 +115,10 @@ internal sealed class PeerServer(
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
         builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = StopTimeout);
         builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
+
+        // Under ASP.NET Core's own name, the application's tracing would record each stream as a request that lasts for days.
+        builder.Services.AddSingleton(static _ => new ActivitySource(UntracedName));
+        builder.Services.AddSingleton(static _ => new DiagnosticListener(UntracedName));
         builder.Services.AddSingleton(transport);
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton(_sink);

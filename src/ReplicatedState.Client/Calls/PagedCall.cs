@@ -57,6 +57,10 @@ internal static class PagedCall
                 if (outcome.RetryAfter is not null)
                     outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
             }
+            catch (Exception error) when (span.Note(error))
+            {
+                throw;
+            }
             catch (OperationCanceledException)
             {
                 call.NoteCancelled();
@@ -67,10 +71,10 @@ internal static class PagedCall
                 call.Finish();
             }
 
-            if (outcome.Error is not { } error)
+            if (outcome.Error is not { } refusal)
                 return (outcome.Reply, call.AnsweredBy!);
-            span.Note(error);
-            throw error;
+            span.Note(refusal);
+            throw refusal;
         }
     }
 }

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Net;
+using ReplicatedState.AspNetCore.Tests.Calls;
 using ReplicatedState.Client;
+using ReplicatedState.Integration.Nodes;
 
 namespace ReplicatedState.AspNetCore.Tests.Observability;
 
@@ -123,6 +126,49 @@ public sealed class TraceTests : IDisposable
         Assert.Equal(["propose", "call"], _spans.Where(span => span.Status == ActivityStatusCode.Error).Select(span => span.OperationName));
         Assert.Equal(2, await node.Stock.PutAsync(2));
         Assert.Single(node.Log.Messages, static line => line.Contains("a listener for spans threw"));
+    }
+
+    [Fact]
+    public async Task A_paged_query_that_is_cancelled_marks_its_span()
+    {
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { $"127.0.0.1:{Ports.Take()}" } });
+        using var cancellation = new CancellationTokenSource();
+        ValueTask<List<string>> names =
+            new ShopClient(client.Machine(Machine)).NamesAsync(cancellationToken: cancellation.Token).ToListAsync();
+
+        await cancellation.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(names.AsTask);
+        Assert.Equal(ActivityStatusCode.Error, Assert.Single(_spans).Status);
+    }
+
+    [Fact]
+    public async Task The_tracing_of_requests_sees_the_website_and_not_the_port_for_peers_and_clients()
+    {
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        var requests = new ConcurrentQueue<ActivityTraceId>();
+        using var listener = new ActivityListener
+        {
+            ShouldListenTo = static source => source.Name == "Microsoft.AspNetCore",
+            Sample = static (ref _) => ActivitySamplingResult.AllData,
+            ActivityStarted = request => requests.Enqueue(request.TraceId),
+        };
+        ActivitySource.AddActivityListener(listener);
+
+        Assert.True(await IsTracedAsync(node.HttpAddress, HttpVersion.Version11));
+        Assert.False(await IsTracedAsync(node.PeerAddress, HttpVersion.Version20));
+
+        async Task<bool> IsTracedAsync(string address, Version version)
+        {
+            using var http = new HttpClient();
+            (http.DefaultRequestVersion, http.DefaultVersionPolicy) = (version, HttpVersionPolicy.RequestVersionExact);
+            var trace = ActivityTraceId.CreateRandom();
+            http.DefaultRequestHeaders.Add("traceparent", $"00-{trace}-{ActivitySpanId.CreateRandom()}-01");
+            using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{address}/"));
+            return requests.Contains(trace);
+        }
     }
 
     public void Dispose() => _listener.Dispose();
