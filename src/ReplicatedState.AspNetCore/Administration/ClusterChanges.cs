@@ -30,7 +30,7 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     {
         await Within(timeout).AddMemberAtAsync(
             name, NodeAddresses.HostAndPort(address, port), asLearner, cancellationToken).ConfigureAwait(false);
-        await LearnAsync(() => cluster.Find(name) is not null, cancellationToken).ConfigureAwait(false);
+        await LearnAsync(() => asLearner ? cluster.Find(name) is not null : Votes(name), cancellationToken).ConfigureAwait(false);
         return cluster.Find(name) ?? throw new CommandOutcomeUnknownException(
             $"'{name}' was added, and this node hasn't heard of it yet. Ask another node.");
     }
@@ -43,8 +43,11 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     }
 
     /// <summary>Makes a learner a voter.</summary>
-    public ValueTask PromoteAsync(string name, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Within(timeout).PromoteMemberAsync(name, cancellationToken);
+    public async ValueTask PromoteAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        await Within(timeout).PromoteMemberAsync(name, cancellationToken).ConfigureAwait(false);
+        await LearnAsync(() => Votes(name), cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>Readmits a node whose data directory was wiped.</summary>
     public ValueTask ReadmitAsync(string name, TimeSpan timeout, CancellationToken cancellationToken) =>
@@ -91,6 +94,8 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
         for (TimeSpan waited = default; !isKnown() && waited < LearnTimeout; waited += LookInterval)
             await Task.Delay(LookInterval, TimeProvider.System, cancellationToken).ConfigureAwait(false);
     }
+
+    private bool Votes(string name) => cluster.Find(name) is { Role: not "learner" };
 
     /// <summary>A snapshot's name has its term and index, and its last bytes are the hash of its content.</summary>
     private static SnapshotInfo Describe(FileInfo file, ulong index)

@@ -19,6 +19,7 @@ internal sealed class ClusterFeed : IHostedService
     private const int BehindMax = 256;
     private readonly ClusterReader _cluster;
     private readonly EventHistory _history;
+    private readonly double _electionTimeoutMs;
     private readonly Lock _gate = new();
     private readonly List<Reader<LeadershipInfo>> _ofLeadership = [];
     private readonly List<Reader<IReadOnlyList<NodeInfo>>> _ofMembers = [];
@@ -36,6 +37,7 @@ internal sealed class ClusterFeed : IHostedService
     {
         _cluster = cluster;
         _history = history;
+        _electionTimeoutMs = configuration.Options.Raft.ElectionTimeoutMin.TotalMilliseconds;
         node.LeadershipChanged += group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
         node.LeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
         node.RecordsChanged += () => TellOfMembers(node);
@@ -122,7 +124,14 @@ internal sealed class ClusterFeed : IHostedService
     /// <summary>A node that starts without a leader can't catch up, so readers get the members of its own log.</summary>
     private void TellOfMembersWithoutLeader(ReplicatedNode node)
     {
-        if (!_hasCaughtUp && node.LastStatusOf(GroupId.System).Groups is [{ Leader.IsNone: true } own] && own.Applied >= own.Commit)
+        if (_hasCaughtUp)
+            return;
+
+        // Until an election timeout has passed, a leader may only not have been heard yet.
+        NodeStatus status = node.LastStatusOf(GroupId.System);
+        if (status.UptimeMs > _electionTimeoutMs
+            && status.Groups is [{ Leader.IsNone: true } own]
+            && own.Applied >= Math.Max(own.Commit, own.LeaderCommit))
             Tell(_ofMembers, () => _cluster.Describe(null).Nodes);
     }
 
