@@ -25,11 +25,13 @@ public sealed class BlockedDiscoveryTests : IDisposable
     public async Task A_blocked_registration_holds_up_neither_the_look_up_nor_the_stop()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));
-        trio.Nodes[0].Discovery = new Blocking(_mount, blocksRegistration: true);
+        var provider = new Blocking(_mount, blocksRegistration: true);
+        trio.Nodes[0].Discovery = provider;
         await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
 
         await trio.LogsAsync("the registration failed: the provider didn't answer in time");
         await trio.LogsAsync("lists []");
+        await trio.HoldsAsync("the registration to begin", () => provider.IsRegistering); // a call can also time out before it begins
         await trio.StopAsync();
         await trio.LogsAsync("the deregistration failed");
     }
@@ -84,6 +86,8 @@ public sealed class BlockedDiscoveryTests : IDisposable
 
     private sealed class Blocking(ManualResetEventSlim mount, bool blocksRegistration) : INodeDiscovery
     {
+        public bool IsRegistering { get; private set; }
+
         public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken)
         {
             if (!blocksRegistration)
@@ -93,6 +97,7 @@ public sealed class BlockedDiscoveryTests : IDisposable
 
         public Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken)
         {
+            IsRegistering = true;
             if (blocksRegistration)
                 mount.Wait(CancellationToken.None);
             return Task.CompletedTask;

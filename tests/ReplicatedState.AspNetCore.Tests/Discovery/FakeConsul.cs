@@ -51,7 +51,16 @@ internal sealed class FakeConsul : IAsyncDisposable
                 ? Results.Ok()
                 : Results.NotFound());
         _app.MapPut("/v1/agent/check/pass/service:{id}", (string id) =>
-            _services.TryGetValue(id, out (JsonNode Service, DateTime) known) ? Put(known.Service, passes: true) : Results.NotFound());
+        {
+            // A check mustn't bring back a service that is deregistered meanwhile.
+            while (_services.TryGetValue(id, out (JsonNode Service, DateTime) known))
+            {
+                if (_services.TryUpdate(id, (known.Service, DateTime.UtcNow + TtlOf(known.Service)), known))
+                    return Results.Ok();
+            }
+
+            return Results.NotFound();
+        });
         _app.MapGet("/v1/health/service/{name}", ListAsync);
     }
 
@@ -75,10 +84,11 @@ internal sealed class FakeConsul : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _app.DisposeAsync();
 
+    private static TimeSpan TtlOf(JsonNode service) => Duration.Parse((string)service["Check"]!["TTL"]!);
+
     private IResult Put(JsonNode service, bool passes)
     {
-        TimeSpan ttl = Duration.Parse((string)service["Check"]!["TTL"]!);
-        _services[(string)service["ID"]!] = (service, passes ? DateTime.UtcNow + ttl : default);
+        _services[(string)service["ID"]!] = (service, passes ? DateTime.UtcNow + TtlOf(service) : default);
         return Results.Ok();
     }
 
