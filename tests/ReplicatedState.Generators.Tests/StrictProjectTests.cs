@@ -77,6 +77,23 @@ public sealed class StrictProjectTests
     }
 
     [Fact]
+    public void An_event_can_be_a_tuple()
+    {
+        const string Source = """
+            using ReplicatedState;
+
+            [ReplicatedStateMachine("shop")]
+            [Emits<(string, long)>(Name = "Sold"), Emits<(int, int)[]>(Name = "Moved")]
+            public sealed partial class Shop
+            {
+                [Command] public void Sell(CommandContext context, string item, long price) => context.Emit((item, price));
+            }
+            """;
+
+        GeneratorRun.Of(Source).CompilesSilently();
+    }
+
+    [Fact]
     public void Parameters_can_have_the_name_of_the_generated_envelope()
     {
         const string Source = """

@@ -13,6 +13,10 @@ namespace ReplicatedState.CodeFixes.Shape;
 [ExportCodeFixProvider(LanguageNames.CSharp, Name = nameof(DeclareEventFix)), Shared]
 public sealed class DeclareEventFix : SyntaxFix
 {
+    /// <summary>The type argument of an attribute can have neither nullable annotations nor names of tuple items.</summary>
+    private static readonly SymbolDisplayFormat WithoutAnnotations = SymbolDisplayFormat.MinimallyQualifiedFormat
+        .RemoveMiscellaneousOptions(SymbolDisplayMiscellaneousOptions.IncludeNullableReferenceTypeModifier);
+
     /// <inheritdoc/>
     public override ImmutableArray<string> FixableDiagnosticIds { get; } = ["RSM0022"];
 
@@ -40,8 +44,16 @@ public sealed class DeclareEventFix : SyntaxFix
 
     private static string? TypeOf(InvocationExpressionSyntax call, SemanticModel model) =>
         model.GetSymbolInfo(call).Symbol is IMethodSymbol { TypeArguments.Length: 1 } method
-            ? method.TypeArguments[0].WithNullableAnnotation(NullableAnnotation.None).ToMinimalDisplayString(model, call.SpanStart)
+            ? WithoutItemNames(method.TypeArguments[0].ToMinimalDisplayString(model, call.SpanStart, WithoutAnnotations))
             : null;
+
+    private static string WithoutItemNames(string type)
+    {
+        TypeSyntax parsed = SyntaxFactory.ParseTypeName(type);
+        return parsed.ReplaceNodes(
+            parsed.DescendantNodes().OfType<TupleElementSyntax>(),
+            static (_, item) => SyntaxFactory.TupleElement(item.Type.WithoutTrailingTrivia())).ToString();
+    }
 
     private static bool IsMachine(ClassDeclarationSyntax declaration) =>
         declaration.AttributeLists

@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Composition;
-using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CodeFixes;
 using Microsoft.CodeAnalysis.CSharp;
@@ -21,8 +20,8 @@ public sealed class DeclareMemberFix : SyntaxFix
         (CompilationUnitSyntax root, SyntaxNode node) = (finding.Root, finding.Node);
         if (node.FirstAncestorOrSelf<MemberDeclarationSyntax>() is not { } member
             || member is not (FieldDeclarationSyntax or PropertyDeclarationSyntax)
-            // "Fix all" gets here for each variable of one declaration.
-            || member.AttributeLists.Any(static list => list.ToString() is "[State]" or "[Transient]"))
+            // It has both, or "Fix all" gets here for each variable of one declaration.
+            || AttributeArguments.Find(member, "State", "Transient") is not null)
             yield break;
         yield return new Rewrite("Include it in snapshots: [State]", root.ReplaceNode(member, WithAttribute(member, "State")));
         yield return new Rewrite("Exclude it from snapshots: [Transient]", root.ReplaceNode(member, WithAttribute(member, "Transient")));

@@ -35,7 +35,11 @@ internal static class EventEmitter
 
     private static void EmitCase(CodeWriter code, EventModel item, CodecCalls codecs, string condition, string local)
     {
-        using (code.Open($"if ({condition}value is {item.TypeName} {local})"))
+        // After 'is', a tuple's type would be a pattern for its items.
+        string test = item.TypeName.EndsWith(")", System.StringComparison.Ordinal)
+            ? $"((object?)value as {item.TypeName}?) is {{ }}"
+            : $"value is {item.TypeName}";
+        using (code.Open($"if ({condition}{test} {local})"))
         {
             code.Line($"id = {Literal(item.Id)}; // {item.Name}");
             if (item.Since > 1)

@@ -22,12 +22,17 @@ internal static class Accessors
 
     /// <summary>Whether a getter is automatic, or is written as <c>=&gt; field</c> or <c>{ return field; }</c>.</summary>
     public static bool ReturnsItsField(IMethodSymbol getter) =>
-        IsAutomatic(getter)
-        || getter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is AccessorDeclarationSyntax accessor
-        && (accessor.Body is { Statements.Count: 1 } body
-            ? (body.Statements[0] as ReturnStatementSyntax)?.Expression
-            : accessor.ExpressionBody?.Expression) is { } value and not IdentifierNameSyntax
-        && value.ToString() == "field";
+        IsAutomatic(getter) || (OnlyResult(getter) is { } value and not IdentifierNameSyntax && value.ToString() == "field");
+
+    /// <summary>The expression that a getter consists of; null if it has other statements.</summary>
+    public static ExpressionSyntax? OnlyResult(IMethodSymbol getter) =>
+        getter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() switch
+        {
+            AccessorDeclarationSyntax { Body.Statements: { Count: 1 } only } => (only[0] as ReturnStatementSyntax)?.Expression,
+            AccessorDeclarationSyntax accessor => accessor.ExpressionBody?.Expression,
+            ArrowExpressionClauseSyntax arrow => arrow.Expression,
+            _ => null,
+        };
 
     /// <summary>Whether assigning a member runs user code.</summary>
     public static bool HasLogicInSetter(ISymbol member) => member is IPropertySymbol { SetMethod: { } setter } && !IsAutomatic(setter);

@@ -54,7 +54,27 @@ internal static class CapturedParameters
         .Where(static method => method.MethodKind != MethodKind.Constructor)
         .SelectMany(static method => method.CodeReferences())
         .Select(static reference => reference.GetSyntax())
-        .Any(code => HiddenFields.Changes(code, parameter.Name, IsMutable(parameter.Type)) && !Hides(code, parameter.Name));
+        .Any(code => !Hides(code, parameter.Name)
+            && (HiddenFields.Changes(code, parameter.Name, IsMutable(parameter.Type)) || ChangesItems(code, parameter)));
+
+    /// <summary>Unlike with an ignored field, nobody has declared such a collection a cache.</summary>
+    private static bool ChangesItems(SyntaxNode code, IParameterSymbol parameter) =>
+        IsMutable(parameter.Type)
+        && parameter.Type.AllInterfaces.Any(static type => type.SpecialType == SpecialType.System_Collections_IEnumerable)
+        && code.DescendantNodes().OfType<IdentifierNameSyntax>().Any(use => use.Identifier.ValueText == parameter.Name && use.Parent switch
+        {
+            ElementAccessExpressionSyntax item => item.Parent switch
+            {
+                AssignmentExpressionSyntax assignment => assignment.Left == item,
+                PrefixUnaryExpressionSyntax { OperatorToken.Text: "++" or "--" } => true,
+                PostfixUnaryExpressionSyntax { OperatorToken.Text: "++" or "--" } => true,
+                _ => false,
+            },
+            MemberAccessExpressionSyntax { Parent: InvocationExpressionSyntax } call => call.Expression == use
+                && call.Name.Identifier.ValueText is "TryAdd" or "Remove" or "RemoveAt" or "RemoveAll" or "Clear" or "Dequeue"
+                    or "TryDequeue" or "Pop" or "TryPop" or "UnionWith" or "ExceptWith",
+            _ => false,
+        });
 
     /// <summary>Methods such as Add of the other types return a new value.</summary>
     private static bool IsMutable(ITypeSymbol type) =>

@@ -18,6 +18,7 @@ internal static class EventParser
             .OrderBy(static emits => emits.Name, System.StringComparer.Ordinal);
         var events = new List<EventModel>();
         var names = new Dictionary<uint, string>();
+        var identifiers = new HashSet<string>();
         var typesSeen = new HashSet<ITypeSymbol>(SymbolEqualityComparer.Default);
         foreach ((AttributeData attribute, ITypeSymbol type, string name) in declared)
         {
@@ -29,14 +30,16 @@ internal static class EventParser
             if (since < 1 || since > version)
                 defects.Add(DefectKind.InvalidId, location, name, $"Since must be a version of the machine, 1 to {version}");
             uint id = MemberIdentity.Of(name, number);
+            string identifier = MemberIdentity.ToIdentifier(name);
             if (names.TryGetValue(id, out string? owner))
                 defects.Add(DefectKind.DuplicateIdentity, location, name, owner, id.ToString());
+            else if (!identifiers.Add(identifier))
+                defects.Add(DefectKind.InvalidId, location, name, $"another [Emits] also needs Watch{identifier}Async; give one a Name");
             else
                 names.Add(id, name);
             if (!typesSeen.Add(type))
                 defects.Add(
                     DefectKind.InvalidId, location, name, $"another [Emits] has the same type, {type.ToShortName()}; remove one of them");
-            string identifier = MemberIdentity.ToIdentifier(name);
             if (machine.GetMembers($"Watch{identifier}").FirstOrDefault(IsCall) is { } call)
                 defects.Add(DefectKind.GeneratedNameCollision, call.FirstLocation(), $"Watch{identifier}Async", machine.Name);
 

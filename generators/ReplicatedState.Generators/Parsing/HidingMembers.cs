@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace ReplicatedState.Generators.Parsing;
 
@@ -19,7 +20,7 @@ internal static class HidingMembers
             + "so only one of the two would be restored; rename one of them"
         : null;
 
-    /// <summary>Finds an ignored member with a value of its own, which is encoded in place of the hidden one.</summary>
+    /// <summary>Finds an ignored or computed member with a value of its own, which is encoded in place of the hidden one.</summary>
     public static string? Lost(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots, Compilation compilation)
     {
         foreach (ISymbol slot in slots.OfType<ISymbol>())
@@ -28,10 +29,12 @@ internal static class HidingMembers
                 derived is not null && !SymbolEqualityComparer.Default.Equals(derived, slot.ContainingType);
                 derived = derived.BaseType)
             {
-                if (derived.GetMembers(slot.Name).Any(member => HasOwnValue(member)
-                    && compilation.IsSymbolAccessibleWithin(member, compilation.Assembly)))
+                if (derived.GetMembers(slot.Name)
+                    .Where(member => compilation.IsSymbolAccessibleWithin(member, compilation.Assembly))
+                    .Select(static member => HasOwnValue(member) ? "ignored" : ComputesValue(member) ? "computed" : null)
+                    .FirstOrDefault() is { } kind)
                     return $"loses the member '{slot.Name}' of {slot.ContainingType.ToShortName()} at every call and restart, "
-                        + $"because the ignored one of {derived.ToShortName()} hides it; rename the ignored one";
+                        + $"because the {kind} one of {derived.ToShortName()} hides it; rename the {kind} one";
             }
         }
 
@@ -40,4 +43,19 @@ internal static class HidingMembers
 
     private static bool HasOwnValue(ISymbol member) => member is IFieldSymbol { IsStatic: false }
         || (member is IPropertySymbol { IsStatic: false, IsOverride: false, GetMethod: { } getter } && Accessors.IsAutomatic(getter));
+
+    private static bool ComputesValue(ISymbol member) =>
+        member is IPropertySymbol { IsStatic: false, IsOverride: false, IsAbstract: false, GetMethod: { } getter }
+        && getter.Locations.Any(static location => location.IsInSource)
+        && !Forwards(Accessors.OnlyResult(getter), member.Name);
+
+    /// <summary>Whether a getter returns the hidden member, at most as another type.</summary>
+    private static bool Forwards(ExpressionSyntax? result, string name) => result switch
+    {
+        CastExpressionSyntax cast => Forwards(cast.Expression, name),
+        ParenthesizedExpressionSyntax inner => Forwards(inner.Expression, name),
+        PostfixUnaryExpressionSyntax { OperatorToken.Text: "!" } notNull => Forwards(notNull.Operand, name),
+        MemberAccessExpressionSyntax { Expression: BaseExpressionSyntax } access => access.Name.Identifier.ValueText == name,
+        _ => false,
+    };
 }

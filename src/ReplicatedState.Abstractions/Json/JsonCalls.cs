@@ -60,7 +60,10 @@ public sealed class JsonCalls
     /// <summary>Finds calls by name.</summary>
     private sealed class NamedCalls(IReadOnlyList<JsonCall> all)
     {
-        private readonly Dictionary<string, JsonCall> _exactly = all.ToDictionary(static call => call.Name, StringComparer.Ordinal);
+        private readonly Dictionary<string, JsonCall[]> _exactly = all
+            .GroupBy(static call => call.Name, StringComparer.Ordinal)
+            .ToDictionary(static named => named.Key, static named => named.ToArray(), StringComparer.Ordinal);
+
         private readonly ILookup<string, JsonCall> _anyCase = all.ToLookup(static call => call.Name, StringComparer.OrdinalIgnoreCase);
 
         public IReadOnlyList<JsonCall> All => all;
@@ -68,11 +71,15 @@ public sealed class JsonCalls
         public JsonCall? Find(string name, out string? flaw)
         {
             flaw = null;
-            if (_exactly.TryGetValue(name, out JsonCall? exact))
-                return exact;
-            JsonCall[] similar = [.. _anyCase[name]];
+            JsonCall[] similar = _exactly.GetValueOrDefault(name) ?? [.. _anyCase[name]];
             if (similar.Length > 1)
-                flaw = $", but {string.Join(" and ", similar.Select(static call => $"'{call.Name}'"))}: case matters here";
+            {
+                // Calls with explicit ids can have one name.
+                flaw = similar.All(call => call.Name == similar[0].Name)
+                    ? $", but {similar.Length} of that name: give each another Name"
+                    : $", but {string.Join(" and ", similar.Select(static call => $"'{call.Name}'"))}: case matters here";
+            }
+
             return similar.Length == 1 ? similar[0] : null;
         }
     }

@@ -47,6 +47,18 @@ public sealed class NamedCallTests
             Assert.Throws<UnknownCommandException>(() => none.Query(null)).Message);
     }
 
+    [Fact]
+    public void A_name_that_two_calls_share_is_refused_and_the_others_are_found()
+    {
+        var calls = new JsonCalls(
+            "bank",
+            [JsonCall.Command([], "Put", 1, null), JsonCall.Command([], "Put", 2, null), JsonCall.Command([], "Take", 3, null)],
+            []);
+
+        Assert.Equal("Take", calls.Command("take").Name);
+        Assert.Contains("give each another Name", Assert.Throws<UnknownCommandException>(() => calls.Command("Put")).Message);
+    }
+
     private static JsonCall Query(string name, bool isDefault) =>
         JsonCall.Query([], name, 9, ReadConsistency.Linearizable, isPaged: false, isDefault, null);
 }

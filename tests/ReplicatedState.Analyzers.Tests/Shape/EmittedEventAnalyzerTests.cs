@@ -32,16 +32,27 @@ public sealed class EmittedEventAnalyzerTests
     [InlineData("[Emits<IChange>]", "context.Emit(new Opened(1)); context.Emit<IChange>(new Opened(2));")]
     [InlineData("[Emits<Opened>]", "IChange change = new Opened(1); context.Emit(change);")]
     [InlineData("[Emits<int>]", "context.Emit(1);")]
+    [InlineData("[Emits<(string, long)>]", "context.Emit((item: \"a\", price: 1L));")]
     [InlineData("[Emits<Unknown>]", "context.Emit(1);")]
     public Task Declared_events_are_not_reported(string attributes, string body) =>
         Diagnosis.IsSilentAsync(new EmittedEventAnalyzer(), Machine(attributes, body));
 
     [Fact]
-    public async Task The_fix_declares_the_event()
+    public Task Two_events_of_one_name_are_refused_although_their_ids_differ() => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0012",
+        "The declaration of 'Sold' is not valid: another [Emits] also needs WatchSoldAsync; give one a Name",
+        Machine("[Emits<Sold>(Id = 1), ⟦Emits<Sent>(Id = 2, Name = \"Sold\")⟧]", ""));
+
+    [Theory]
+    [InlineData("new Sold(\"a\")", "Sold")]
+    [InlineData("(item: \"a\", (price: 1L, count: 2))", "(string, (long, int))")]
+    [InlineData("new string?[1]", "string[]")]
+    public async Task The_fix_declares_the_event(string value, string type)
     {
         string fixedSource = await Fixing.ApplyAsync(
-            new EmittedEventAnalyzer(), new DeclareEventFix(), "using ReplicatedState;\n" + Machine("", "context.Emit(new Sold(\"a\"));"));
-        Assert.Equal("using ReplicatedState;\n" + Machine("[Emits<Sold>]", "context.Emit(new Sold(\"a\"));"), fixedSource);
+            new EmittedEventAnalyzer(), new DeclareEventFix(), "using ReplicatedState;\n" + Machine("", $"context.Emit({value});"));
+        Assert.Equal("using ReplicatedState;\n" + Machine($"[Emits<{type}>]", $"context.Emit({value});"), fixedSource);
     }
 
     [Fact]

@@ -51,7 +51,20 @@ public sealed class UnsavedFieldTests
         + $"public class Base {{ public int Id {{ get; set; }} }} public class Thing : Base {{ [MessagePack.IgnoreMember] {member} }}");
 
     [Theory]
+    [InlineData("=> base.Id / 2;")]
+    [InlineData("{ get { return -base.Id; } }")]
+    public Task A_computed_property_that_hides_an_encoded_one_is_reported(string getter) => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "Thing loses the member 'Id' of Base at every call and restart, because the computed one of Thing hides it; "
+        + "rename the computed one",
+        $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} "
+        + $"public class Base(int id) {{ public int Id {{ get; }} = id; }} "
+        + $"public class Thing(int id) : Base(id) {{ public new int Id {getter} }}");
+
+    [Theory]
     [InlineData("public new int Id { get => base.Id; set => base.Id = value; }")]
+    [InlineData("public new int Id { get { return (int)base.Id; } set => base.Id = value; }")]
     [InlineData("[MessagePack.IgnoreMember] private new int Id { get; set; }")]
     public Task A_hiding_member_that_leaves_the_encoded_one_reachable_is_not_reported(string member) => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(),
@@ -64,6 +77,24 @@ public sealed class UnsavedFieldTests
         "RSM0024",
         "M loses 'n', a parameter of its primary constructor, at every restart; store it in a member with [State]",
         Head + "(int ⟦n⟧, int step) { public M() : this(0, 1) { } [Command] public int Take() => n += step; }");
+
+    [Theory]
+    [InlineData("n[k] = 1")]
+    [InlineData("n[k]++")]
+    [InlineData("n[k] -= 2")]
+    [InlineData("n.TryAdd(k, 1)")]
+    [InlineData("n.Remove(k)")]
+    public Task A_parameter_of_the_machine_whose_items_a_command_changes_is_reported(string change) => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "M loses 'n', a parameter of its primary constructor, at every restart; store it in a member with [State]",
+        $"{Head}(Dictionary<int, int> ⟦n⟧) {{ public M() : this([]) {{ }} [Command] public void Do(int k) => {change}; }}");
+
+    [Fact]
+    public Task A_parameter_of_the_machine_that_commands_only_read_is_not_reported() => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(),
+        Head + "(int[] rates, string name) { public M() : this([1], \"ab\") { } [State] private readonly Dictionary<int, int> _own = []; "
+        + "[Command] public void Do(int k) { _own[rates[k]] = -rates[k]; _own.Remove(name.Remove(1).Length); } }");
 
     [Fact]
     public Task A_partial_property_of_the_machine_that_is_no_state_is_reported() => Diagnosis.ReportsAsync(
