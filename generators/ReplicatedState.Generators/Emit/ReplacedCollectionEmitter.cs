@@ -60,7 +60,7 @@ internal static class ReplacedCollectionEmitter
         if (type.Collection.IsInterface && member.HasInitializer)
             own = $"({MemberFormat}.EmptyLike({value}) as {type.TypeName}) ?? {own}";
         code.Line(
-            $"if (ReferenceEquals({value}, SnapshotCodecs.New.{Escaped(member.Member)}))",
+            $"if ({value} is not null && ReferenceEquals({value}, SnapshotCodecs.New.{Escaped(member.Member)}))",
             $"SnapshotCodecs.BorrowedBy{member.Member}(this) = {own};");
     }
 

@@ -61,6 +61,27 @@ public sealed class SharedCollectionTests
         Assert.Equal("x,x", Trial.Run(Source));
     }
 
+    [Fact]
+    public void A_member_that_begins_as_null_shares_nothing()
+    {
+        const string Source = """
+            [ReplicatedStateMachine("audit")]
+            public sealed partial class Audit
+            {
+                private const int Depth = 0;
+                [State] private readonly List<string>? _lines = Depth > 0 ? Create() : null;
+                private static List<string> Create() => [];
+                [Command] public string Write(string line) => _lines is null ? "off" : line;
+            }
+
+            public static class Trial
+            {
+                public static string Run() => Restart.Of(new Audit()).Write("on");
+            }
+            """;
+        Assert.Equal("off", Trial.Run(Source));
+    }
+
     [Theory]
     [InlineData("IReadOnlyCollection<string>", "HashSet<string>", "\"root\"", "Contains")]
     [InlineData("ISet<string>?", "SortedSet<string>", "\"root\"", "Contains")]
