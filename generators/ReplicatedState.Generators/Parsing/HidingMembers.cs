@@ -53,6 +53,7 @@ internal static class HidingMembers
     private static bool Forwards(ExpressionSyntax? result, string name) => result switch
     {
         CastExpressionSyntax cast => Forwards(cast.Expression, name),
+        BinaryExpressionSyntax { OperatorToken.Text: "as" } cast => Forwards(cast.Left, name),
         ParenthesizedExpressionSyntax inner => Forwards(inner.Expression, name),
         PostfixUnaryExpressionSyntax { OperatorToken.Text: "!" } notNull => Forwards(notNull.Operand, name),
         MemberAccessExpressionSyntax { Expression: BaseExpressionSyntax } access => access.Name.Identifier.ValueText == name,
