@@ -11,7 +11,7 @@ namespace ReplicatedState.Runtime.Administration;
 internal sealed class QuorumCheck(NodeContext node, PeerRegistry peers, GroupReconciler groups, DiskSpace space)
 {
     /// <summary>Whether a member is this node, or is connected to it.</summary>
-    public bool Answers(Member member) => Answers(member.Id);
+    public bool Answers(Member member) => member.Id == node.Identity.RaftId || peers.Find(member.Id) is { IsConnected: true };
 
     /// <summary>Whether another member's removal waits for a majority of the remaining voters, and this one is missing.</summary>
     public bool HoldsUpRemoval(SystemState cluster, Member member) =>
@@ -41,18 +41,18 @@ internal sealed class QuorumCheck(NodeContext node, PeerRegistry peers, GroupRec
             bool isSelf = member.Id == node.Identity.RaftId;
             PeerStatus? peer = system.Peers.FirstOrDefault(known => known.Id == member.Id);
             RefusalKind refusal = Refusals.KindOf(isSelf ? space.Refusal : peer?.Refusal);
-            bool answers = Answers(member) && (isSelf || !mustBeHeard || peer?.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs);
-            if (answers && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
+            if (Runs(member.Id) && refusal is RefusalKind.None or RefusalKind.Drained or RefusalKind.Stalled)
                 reachable++;
         }
 
         if (reachable <= voters / 2)
             return $"Without '{leaving.Name}' the cluster has {voters} voters, and only {reachable} of them can be reached "
                 + "and take entries now, so no change could be committed.";
-        return groups.GroupThatNeeds(leaving.Id, Answers) is { } group
+        return groups.GroupThatNeeds(leaving.Id, Runs) is { } group
             ? $"Besides '{leaving.Name}', no voter has a usable state of the group '{group}': they are halted or in quarantine, or down."
             : null;
-    }
 
-    private bool Answers(RaftId member) => member == node.Identity.RaftId || peers.Find(member) is { IsConnected: true };
+        bool Runs(RaftId id) => id == node.Identity.RaftId || (peers.Find(id) is { IsConnected: true }
+            && (!mustBeHeard || system.Peers.Any(peer => peer.Id == id && peer.SilenceMs < node.Options.Raft.ElectionTimeoutMaxMs)));
+    }
 }

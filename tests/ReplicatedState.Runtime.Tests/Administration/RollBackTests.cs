@@ -63,16 +63,22 @@ public sealed class RollBackTests
         Done(_cluster, able.Administer(AdministrationAction.RemoveMember, _cluster.Nodes[0].Name));
     }
 
-    [Fact]
-    public void A_voter_that_is_down_does_not_count_as_having_the_version()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_voter_that_is_down_does_not_count_as_having_the_version(bool staysConnected)
     {
         var cluster = new TestCluster(5);
         cluster.Nodes.ForEach(Install<Second>);
         cluster.RunUntil(() => cluster.IsSettled);
         Add(cluster, "a", 1);
         TestNode able = cluster.Nodes[3];
-        cluster.Nodes[4].Kill();
         cluster.Nodes[..3].ForEach(Install<First>);
+        cluster.RunFor(2000);
+        if (staysConnected)
+            cluster.Nodes[4].Actors.Hold(static _ => true);
+        else
+            cluster.Nodes[4].Kill();
         cluster.RunFor(2000);
         if (!able.Leads(SystemMachine.MachineName))
             Done(cluster, able.Administer(AdministrationAction.TransferLeadership, able.Name, group: SystemMachine.MachineName));
