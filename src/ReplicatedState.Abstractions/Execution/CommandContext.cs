@@ -81,7 +81,7 @@ public sealed class CommandContext
     /// </param>
     /// <param name="command">
     /// A command from the generated class <c>{Machine}Commands</c>. Its result is dropped; an exception that it throws is written to the
-    /// node's log.
+    /// node's log, up to 100 a minute for all commands of the machine.
     /// </param>
     /// <returns>The timer's id, for <see cref="Cancel"/>.</returns>
     /// <remarks>

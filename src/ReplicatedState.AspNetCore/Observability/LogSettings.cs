@@ -14,6 +14,7 @@ internal sealed class LogSettings(LiveOptions live) :
     IPostConfigureOptions<JsonConsoleFormatterOptions>
 {
     private const string Core = "ReplicatedState.Consensus";
+    private const string Audit = "ReplicatedState.Audit";
 
     private LoggingSection Logging => live.Current.Observability.Logging;
 
@@ -21,20 +22,20 @@ internal sealed class LogSettings(LiveOptions live) :
     public void PostConfigure(string? name, LoggerFilterOptions options)
     {
         // A rule for a provider beats every rule for all providers, so each provider that has rules gets these, too.
-        foreach (string? provider in options.Rules.Select(static rule => rule.ProviderName).Append(null).Distinct().ToArray())
+        LoggerFilterRule[] given = [.. options.Rules];
+        foreach (string? provider in given.Select(static rule => rule.ProviderName).Append(null).Distinct())
         {
             // A provider that is switched off stays so, and one with a filter, such as the Windows Event Log, keeps it.
-            LoggerFilterRule? limit = provider is null
-                ? null
-                : options.Rules.LastOrDefault(rule => rule.ProviderName == provider && rule.CategoryName is null);
-            if (limit is { LogLevel: LogLevel.None })
+            LoggerFilterRule[] own = [.. given.Where(rule => provider is not null && AliasOf(rule.ProviderName) == AliasOf(provider))];
+            LoggerFilterRule? limit = own.LastOrDefault(static rule => rule.CategoryName is null);
+            if (limit is { LogLevel: LogLevel.None } && !own.Any(LetsNodeLog))
                 continue;
             if (Logging.Level is { } level)
             {
                 options.Rules.Add(new LoggerFilterRule(provider, "ReplicatedState", level, limit?.Filter));
                 options.Rules.Insert(0, new LoggerFilterRule(provider, Core, LogLevel.None, null));
                 // Who changed the cluster isn't noise that a higher level should hide.
-                options.Rules.Insert(0, new LoggerFilterRule(provider, "ReplicatedState.Audit", LogLevel.Information, limit?.Filter));
+                options.Rules.Insert(0, new LoggerFilterRule(provider, Audit, LogLevel.Information, limit?.Filter));
             }
 
             if (Logging.LogRaftDetails)
@@ -61,6 +62,14 @@ internal sealed class LogSettings(LiveOptions live) :
         if (options.TimestampFormat is null)
             (options.TimestampFormat, options.UseUtcTimestamp) = ("O", true);
     }
+
+    /// <summary>Code names a provider by its type and configuration by its alias, which by convention begins the type's name.</summary>
+    private static string? AliasOf(string? provider) =>
+        provider?[(provider.LastIndexOfAny(['.', '+']) + 1)..].Replace("LoggerProvider", "", StringComparison.Ordinal);
+
+    private static bool LetsNodeLog(LoggerFilterRule rule) =>
+        rule is { LogLevel: not LogLevel.None, CategoryName: { } category and not Audit }
+        && category.StartsWith("ReplicatedState", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Has logging read its options again when the node's have changed.</summary>
     internal sealed class Changes<TOptions>(LiveOptions live) : IOptionsChangeTokenSource<TOptions>

@@ -111,7 +111,7 @@ public interface IConsensusService
     /// <summary>
     /// Returns the present members, and then the members after each change. A reader that is more than 256 changes behind misses the oldest
     /// ones. On a node that is starting, the first list may be empty or old; the next one comes when the node has caught up, or at a
-    /// health check without a leader.
+    /// health check without a leader, unless the node knows that its log is behind.
     /// </summary>
     /// <param name="cancellationToken">Ends the sequence. In a request, link it with <c>ApplicationStopping</c>.</param>
     IAsyncEnumerable<IReadOnlyList<NodeInfo>> WatchMembershipAsync(CancellationToken cancellationToken = default);
