@@ -78,7 +78,9 @@ internal sealed class PeerServer(
         {
             throw new InvalidConfigurationException(
                 $"This node can't listen on {endpoint}, its endpoint for peers and clients ({unknown.Message}): "
-                + "set bind_addr to an address of this machine.",
+                + (unknown.SocketErrorCode == SocketError.AccessDenied
+                    ? "the system reserves that port. Set bind_port, or the port of the node's own entry in peers, to another one."
+                    : "set bind_addr to an address of this machine."),
                 unknown);
         }
     }

@@ -27,6 +27,15 @@ public sealed class LiveKubernetesTests : IDisposable
         await KubectlAsync("label namespace prod pod-security.kubernetes.io/warn=restricted");
         const string Manifest = "templates/ReplicatedState.Templates/content/replicated-service/deploy/kubernetes.yaml";
         await KubectlAsync($"apply --validate=strict --warnings-as-errors -f {Manifest}");
+        var strategies = new List<string>();
+        foreach (string patch in Repository.Read("docs/containers.md").Split("\nkubectl patch statefulset shop ").Skip(1))
+        {
+            await KubectlAsync($"patch statefulset replicated-service {patch.Split('\n')[0]}");
+            await KubectlAsync($"apply -f {Manifest}");
+            strategies.Add((await KubectlAsync("get statefulset replicated-service -o jsonpath={.spec.updateStrategy.type}")).Trim());
+        }
+
+        Assert.Equal(["OnDelete", "RollingUpdate"], strategies);
 
         string[] commands =
             [.. Repository.Read("docs/discovery.md").Split("\nkubectl ").Skip(1).Select(static rest => rest.Split('\n')[0])];

@@ -98,6 +98,7 @@ spec:
             - { name: CONSENSUS_ADVANCED__DRAIN_ON_SIGNAL, value: "true" }
             - { name: ASPNETCORE_HTTP_PORTS, value: "8080" }
             # Without a limit, the node would count on all processors of the host. Raise this if you request more than two.
+            # Remove it on hosts with fewer than four, or under a limit.
             - { name: DOTNET_PROCESSOR_COUNT, value: "4" }
           # Only readiness depends on other nodes: restarting this one wouldn't bring a majority back.
           startupProbe:
