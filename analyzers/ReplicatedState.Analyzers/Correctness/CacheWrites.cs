@@ -12,11 +12,20 @@ internal static class CacheWrites
 {
     public static void Inspect(IOperation operation, Body body, BodyFacts facts)
     {
-        if (StateWrites.MemberChangedBy(operation, body, KnownNames.TransientAttribute) is { } member
+        if ((StateWrites.MemberChangedBy(operation, body, KnownNames.TransientAttribute) ?? FilledByGetter(operation, body)) is { } member
             && member.ContainingType.FindAttribute(KnownNames.MachineAttribute)?.Named("ConcurrentQueries", false) == true
             && !IsSynchronized(operation))
             facts.CacheWrites.Add(new StateWrite(member, operation.Syntax.GetLocation()));
     }
+
+    /// <summary>The property of <c>get => field ??= …</c>.</summary>
+    private static ISymbol? FilledByGetter(IOperation operation, Body body) =>
+        operation is IFieldReferenceOperation { Field.AssociatedSymbol: { } property }
+        && body.Owner is IMethodSymbol { MethodKind: MethodKind.PropertyGet }
+        && StateWrites.IsTarget(operation)
+        && property.HasAttribute(KnownNames.TransientAttribute)
+            ? property
+            : null;
 
     private static bool IsSynchronized(IOperation change)
     {

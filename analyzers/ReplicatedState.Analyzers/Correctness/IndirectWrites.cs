@@ -77,6 +77,8 @@ internal sealed class IndirectWrites(SourceValues source)
         {
             TargetMethod: { Name: "Clear" or "Fill" or "Reverse" or "Sort", ContainingType.SpecialType: SpecialType.System_Array }
         } call => [UnorderedSources.Source(call)],
+        IInvocationOperation { TargetMethod: { Name: "Reverse" or "Sort", ContainingType.Name: "MemoryExtensions" } } call =>
+            [Body.Unwrap(UnorderedSources.Source(call))], // an array that is converted to a span
         IInvocationOperation call => InputsChangedBy(call.TargetMethod.OriginalDefinition)
             .Select(input => Passed(call, input))
             .Where(static passed => Body.Unwrap(passed)?.Type?.IsReferenceType == true),
@@ -95,10 +97,12 @@ internal sealed class IndirectWrites(SourceValues source)
         return [.. inputs];
     }
 
-    private static IOperation? Passed(IInvocationOperation call, ISymbol input) => input is IParameterSymbol
-        ? call.Arguments
-            .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(argument.Parameter?.OriginalDefinition, input))?.Value
-        : call.Instance;
+    /// <summary>The receiver of an extension block is a parameter of that block, and is passed as the instance.</summary>
+    private static IOperation? Passed(IInvocationOperation call, ISymbol input) =>
+        input is IParameterSymbol { ContainingSymbol: not ITypeSymbol }
+            ? call.Arguments
+                .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(argument.Parameter?.OriginalDefinition, input))?.Value
+            : call.Instance;
 
     /// <summary>The state member or parameter that holds an object, or the type for <c>this</c>; null if unknown.</summary>
     private ISymbol? RootOf(IOperation? operation, Body body, bool isElement, int depth)

@@ -44,8 +44,8 @@ internal sealed class BodyFacts
             Calls.Add(target);
     }
 
-    public void Add(DiagnosticDescriptor rule, SyntaxNode place, string? subject = null, string detail = "") =>
-        Hazards.Add(new Hazard(rule, place.GetLocation(), subject ?? Shorten(place), detail));
+    public void Add(DiagnosticDescriptor rule, SyntaxNode place, string? subject = null, string detail = "", bool isCertain = true) =>
+        Hazards.Add(new Hazard(rule, place.GetLocation(), subject ?? Shorten(place), detail, isCertain));
 
     public void AddWait(DiagnosticDescriptor rule, SyntaxNode place, string? subject = null) =>
         Waits.Add(new Hazard(rule, place.GetLocation(), subject ?? Shorten(place), Detail: ""));

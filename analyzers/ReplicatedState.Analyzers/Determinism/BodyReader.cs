@@ -193,7 +193,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
     {
         SymbolEntry entry = _entries.GetOrAdd(symbol.OriginalDefinition, FindEntry);
         if (entry.Rule is { } rule && !(rule == DeterminismRules.TimeZone && UtcDates.NeedNoZone(symbol, operation, body)))
-            facts.Add(rule, Place(operation), Name(symbol), entry.Reason.Length == 0 ? "" : ": " + entry.Reason);
+            facts.Add(rule, Place(operation), Name(symbol), entry.Reason.Length == 0 ? "" : ": " + entry.Reason, entry.IsCertain);
     }
 
     private SymbolEntry FindEntry(ISymbol symbol) =>

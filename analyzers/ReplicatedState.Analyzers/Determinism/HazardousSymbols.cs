@@ -106,11 +106,13 @@ internal sealed class HazardousSymbols
     private static void Add(Dictionary<string, SymbolEntry> entries, string id, DiagnosticDescriptor rule, string reason)
     {
         bool allowed = id.StartsWith("!", StringComparison.Ordinal);
-        entries[allowed ? id.Substring(1) : id] = new SymbolEntry(allowed ? null : rule, reason);
+        bool isCertain = !id.StartsWith("?", StringComparison.Ordinal);
+        entries[allowed || !isCertain ? id.Substring(1) : id] = new SymbolEntry(allowed ? null : rule, reason, isCertain);
     }
 }
 
 /// <summary>The entry for a symbol.</summary>
 /// <param name="Rule">The rule that it breaks; null if it is allowed.</param>
 /// <param name="Reason">The reason from a project's own file.</param>
-internal readonly record struct SymbolEntry(DiagnosticDescriptor? Rule, string Reason);
+/// <param name="IsCertain">False for a warning, with which programs that were accepted before still compile.</param>
+internal readonly record struct SymbolEntry(DiagnosticDescriptor? Rule, string Reason, bool IsCertain);

@@ -3,6 +3,7 @@ using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Analyzers.Correctness;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -184,7 +185,14 @@ internal sealed class LoopOrder
     private bool ChangesElement(IOperation operation) =>
         operation is IMemberReferenceOperation { Instance: { } holder }
         && StateWrites.IsTarget(operation)
-        && holder.DescendantsAndSelf().OfType<ILocalReferenceOperation>().Any(used => _own.Contains(used.Local) && !IsNew(used.Local));
+        && IsOfElement(holder);
+
+    private bool IsOfElement(IOperation holder) => holder.DescendantsAndSelf().Any(part => part switch
+    {
+        ILocalReferenceOperation used => _own.Contains(used.Local) && !IsNew(used.Local),
+        IConditionalAccessInstanceOperation instance => MachineMembers.Accessed(instance) is { } accessed && IsOfElement(accessed),
+        _ => false,
+    });
 
     private bool IsNew(ILocalSymbol local) => Body.Unwrap(_body.ValueOf(local)) is IObjectCreationOperation;
 
@@ -227,6 +235,9 @@ internal sealed class LoopOrder
                     break;
                 case IArrayElementReferenceOperation element:
                     operation = element.ArrayReference;
+                    break;
+                case IConditionalAccessInstanceOperation accessed:
+                    operation = MachineMembers.Accessed(accessed);
                     break;
                 case IDeclarationExpressionOperation or IDiscardOperation:
                 case IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver }: // a new object's initializer

@@ -47,10 +47,12 @@ internal static class TextHazards
             case "Format" when method.ContainingType.SpecialType == SpecialType.System_String:
             case "AppendFormat" when method.ContainingType.ToMetadataName() == "System.Text.StringBuilder":
                 return invocation.Arguments
-                    .SelectMany(static argument =>
-                        argument.Value is IArrayCreationOperation { Initializer: { } initializer }
-                            ? initializer.ElementValues
-                            : [argument.Value])
+                    .SelectMany(static argument => Body.Unwrap(argument.Value) switch
+                    {
+                        IArrayCreationOperation { Initializer: { } initializer } => initializer.ElementValues,
+                        ICollectionExpressionOperation span => span.Elements,
+                        _ => [argument.Value],
+                    })
                     .Any(static value => IsCultureSensitive(Body.Unwrap(value)?.Type));
             case "ToDouble" or "ToSingle" or "ToDecimal" or "ToDateTime" when method.ContainingType.ToMetadataName() == "System.Convert":
                 return method.Parameters[0].Type.SpecialType is SpecialType.System_String or SpecialType.System_Object;

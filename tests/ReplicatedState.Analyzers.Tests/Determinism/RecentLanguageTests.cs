@@ -1,0 +1,71 @@
+using Microsoft.CodeAnalysis;
+using ReplicatedState.Analyzers.Determinism;
+
+namespace ReplicatedState.Analyzers.Tests.Determinism;
+
+/// <summary>The rules hold for the forms of C# 13 and 14 as for the older ones.</summary>
+public sealed class RecentLanguageTests
+{
+    private const string Head = """
+        public sealed class Lease { public int Holder { get; set; } public List<int> Tags { get; } = []; }
+        public sealed class Job { public int Id { get; set; } public Lease? Lease { get; set; } }
+        internal static class Extensions
+        {
+            extension(List<int> all)
+            {
+                public int TakeFirst() { int first = all[0]; all.RemoveAt(0); return first; }
+                public int PeekFirst() => all[0];
+            }
+
+            extension<T>(HashSet<T> set)
+            {
+                public T Pick() => set.First();
+                public int Size() => set.Count;
+            }
+        }
+
+        [ReplicatedStateMachine("m", ConcurrentQueries = true)]
+        partial class M
+        {
+            [State] private readonly List<int> _list = [];
+            [State] private readonly HashSet<string> _names = [];
+            [State] private readonly Dictionary<int, Job> _jobs = [];
+            [State] private int[] _samples = [];
+            [State] private string _last = "";
+
+        """;
+
+    [Theory]
+    [InlineData("RSM2001", "[Query] public int Next() => ⟦_list.TakeFirst()⟧;")]
+    [InlineData("RSM2001", "[Query] public int Least() { ⟦_samples.Sort()⟧; return _samples[0]; }")]
+    [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Pick();")]
+    [InlineData(
+        "RSM1008", "[Command] public void Do() { foreach (Job job in ⟦_jobs.Values⟧) { job.Lease?.Holder = 1; break; } }")]
+    [InlineData("RSM2011", "[Transient] private int? Sum { get => ⟦field⟧ ??= _list.Sum(); set; } [Query] public int? Get() => Sum;")]
+    [InlineData(
+        "RSM1010", "[Command] public void Do(double price) => _last = ⟦string.Format(\"{0}{1}{2}{3}\", \"a\", \"b\", \"c\", price)⟧;")]
+    [InlineData(
+        "RSM1009",
+        "[Command] public int Do(string other) => "
+        + "⟦StringComparer.Create(CultureInfo.InvariantCulture, CompareOptions.NumericOrdering)⟧.Compare(_last, other);")]
+    public Task A_hazard_is_reported(string rule, string members) =>
+        Diagnosis.FindsAsync(new DeterminismAnalyzer(), rule, Head + members + "}");
+
+    [Theory]
+    [InlineData("[Query] public int Next() => _list.PeekFirst() + new List<int>(_list).TakeFirst();")]
+    [InlineData("[Query] public int Least() { int[] copy = [.. _samples]; copy.Sort(); return copy[0]; }")]
+    [InlineData("[Command] public int Do() => _names.Size();")]
+    [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Holder = job.Id; }")]
+    [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Tags.Add(job.Id); }")]
+    [InlineData("[Command] public void Do(string text) => _last = text.ReplaceLineEndings(\"\\n\");")]
+    public Task Harmless_code_is_not(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
+
+    [Fact]
+    public async Task The_line_ends_of_the_platform_in_a_text_are_a_warning()
+    {
+        Diagnostic found = Assert.Single(await Diagnosis.AnalyzeAsync(
+            Head + "[Command] public void Do(string text) => _last = text.ReplaceLineEndings(); }", new DeterminismAnalyzer()));
+
+        Assert.Equal(("RSM1018", DiagnosticSeverity.Warning), (found.Id, found.Severity));
+    }
+}
