@@ -11,6 +11,9 @@ namespace ReplicatedState.Client.Tcp;
 /// <remarks>A write reaches the socket on the caller's thread, and a message is handled on the thread that has read it.</remarks>
 internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, ConnectionSettings settings) : IMessageStream, IDisposable
 {
+    /// <summary>A write blocks for so long behind a ping, because an asynchronous wait would continue behind the pool's backlog.</summary>
+    private const int SignalWaitMsMax = 5;
+
     private readonly SemaphoreSlim _writing = new(1);
     private IDisposable? _keepAlive;
     private Status? _end;
@@ -148,7 +151,9 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
 
     private async ValueTask WriteFrameAsync(TcpFrameKind kind, IOutgoingMessage body, CancellationToken cancellation)
     {
-        await _writing.WaitAsync(cancellation).ConfigureAwait(false);
+        cancellation.ThrowIfCancellationRequested();
+        if (!_writing.Wait(SignalWaitMsMax, CancellationToken.None))
+            await _writing.WaitAsync(cancellation).ConfigureAwait(false);
         await WriteAndReleaseAsync(kind, body, cancellation).ConfigureAwait(false);
     }
 
@@ -160,6 +165,8 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
                 Volatile.Write(ref _hasWritten, true);
             if ((await SendAsync(kind, body, cancellation).ConfigureAwait(false)).IsCompleted)
                 throw Closed();
+            if (kind == TcpFrameKind.Message && Volatile.Read(ref _isPingWaiting) && Interlocked.Exchange(ref _isPingWaiting, false))
+                await SendAsync(TcpFrameKind.Ping, body: null, cancellation).ConfigureAwait(false);
         }
         catch (Exception) when (_hasTimedOut)
         {
@@ -191,15 +198,15 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
 
     /// <summary>Sends a ping or a pong. During a write that is needless, because its bytes show as well that this end is alive.</summary>
     /// <param name="kind">Which of the two.</param>
-    /// <param name="wantsAnswer">Whether the other end is silent. It may never ping by itself, so the ping waits for the write.</param>
+    /// <param name="wantsAnswer">Whether the other end is silent. It may never ping by itself, so the write sends the ping.</param>
     private async Task SignalAsync(TcpFrameKind kind, bool wantsAnswer = false)
     {
         if (!_writing.Wait(0))
         {
-            if (!wantsAnswer || Interlocked.Exchange(ref _isPingWaiting, true))
-                return;
-            await _writing.WaitAsync().ConfigureAwait(false);
-            Volatile.Write(ref _isPingWaiting, false);
+            // A ping that waited for the lock would hold it in the pool's queue, and heartbeats with it.
+            if (wantsAnswer)
+                Volatile.Write(ref _isPingWaiting, true);
+            return;
         }
 
         try

@@ -252,4 +252,10 @@ internal sealed partial class NodeLog(ILogger logger)
 
     [LoggerMessage(91, LogLevel.Warning, "Member '{Name}' moved from {Before} to {Address}.")]
     public partial void MemberMoved(string name, string before, string address);
+
+    [LoggerMessage(
+        92,
+        LogLevel.Warning,
+        "Group {Group} ({GroupName}): this node gives up leadership. Its thread pool is starved, and its entries don't reach '{Member}'")]
+    public partial void ResigningStarved(GroupId group, string groupName, string member);
 }

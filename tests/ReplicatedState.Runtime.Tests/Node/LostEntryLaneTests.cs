@@ -30,6 +30,24 @@ public sealed class LostEntryLaneTests
         Assert.True(leader.Leads());
     }
 
+    [Fact]
+    public void A_starved_leader_whose_entries_do_not_leave_resigns()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode starved = cluster.Leader;
+        cluster.Network.Judge = (from, _, lane, _) => from == starved.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        starved.Command(Tally.Add("a", 1));
+
+        starved.IsThreadPoolWaiting = true;
+
+        cluster.RunUntil(() => cluster.HasOneLeader && !starved.Leads(), withinMs: 10 * TimeoutMs);
+        Assert.Equal(1, starved.Log.Count($"{Resignation}. Its thread pool is starved"));
+        TestCall command = cluster.Leader.Command(Tally.Add("b", 1));
+        cluster.RunUntil(() => command.IsComplete);
+        Assert.Equal(ReplyStatus.Ok, command.Status);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(5)]

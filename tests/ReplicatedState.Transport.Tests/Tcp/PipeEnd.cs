@@ -19,6 +19,8 @@ internal sealed class PipeEnd : TcpMessageStream
 
     public int Flushes => _output.Flushes;
 
+    public int FlushingThread => _output.FlushingThread;
+
     public bool IsAborted { get; private set; }
 
     protected override Socket? Socket { get; }
@@ -33,9 +35,12 @@ internal sealed class PipeEnd : TcpMessageStream
     {
         public int Flushes { get; private set; }
 
+        public int FlushingThread { get; private set; }
+
         public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
         {
             Flushes++;
+            FlushingThread = Environment.CurrentManagedThreadId;
             return inner.FlushAsync(cancellationToken);
         }
 

@@ -46,18 +46,24 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
         // A node that stops breaks the lane too, but answers no heartbeat an election timeout later.
         if (broken is null || nowMs - _brokenSinceMs < timeoutMs || core.ProgressOf(broken.Id) is not { RecentlyActive: true })
             return;
-        node.Log.Resigning(group.Id, group.Name, broken.Name);
+        if (broken.EntryLaneBrokeAtMs >= _sinceMs)
+            node.Log.Resigning(group.Id, group.Name, broken.Name);
+        else
+            node.Log.ResigningStarved(group.Id, group.Name, broken.Name);
         _waivesUntilMs = nowMs + WaiverMs;
         core.Resign();
     }
 
-    /// <summary>A connected voter that lacks the next entry, and whose lane for entries broke during this standstill.</summary>
+    /// <summary>
+    /// A connected voter that lacks the next entry, and whose lane for entries broke during this standstill. A starved thread pool neither
+    /// finishes a long write nor notices that its lane broke.
+    /// </summary>
     private Peer? WithBrokenEntryLane(Configuration members)
     {
         foreach (RaftId voter in members.Voters)
         {
             if (peers.Find(voter) is { IsConnected: true } peer
-                && peer.EntryLaneBrokeAtMs >= _sinceMs
+                && (peer.EntryLaneBrokeAtMs >= _sinceMs || node.IsStarved)
                 && core.ProgressOf(voter)?.Match <= _commit)
                 return peer;
         }
