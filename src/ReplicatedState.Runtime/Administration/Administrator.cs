@@ -37,6 +37,7 @@ internal sealed class Administrator(
     private readonly List<OpenOrder> _arrived = [];
     private readonly List<(RaftId From, AdministrationMessage Answer)> _answers = [];
     private readonly List<OpenOrder> _open = [];
+    private readonly RecentRefusals _refusals = new(OpenMax);
     private readonly MembershipOrders _membership =
         new(node, view, peers, handshake.Heard, groups, new QuorumCheck(node, peers, groups, space));
     private readonly LeadershipOrders _leadership = new(node, view, supervisor);
@@ -51,6 +52,8 @@ internal sealed class Administrator(
     /// </summary>
     private ulong _lastId = firstId;
     private bool _closed;
+
+    private ulong SystemTerm => replicas.Find(GroupId.System)?.LastStatus.Term ?? 0;
 
     /// <summary>Takes a request from an operator of this node. Any thread.</summary>
     public void Submit(AdministrationRequest request)
@@ -98,6 +101,7 @@ internal sealed class Administrator(
             if (Advance(open, nowMs) is not { } outcome)
                 continue;
             _open.RemoveAt(i);
+            _refusals.Note(open, outcome, SystemTerm);
             open.Answer(outcome);
         }
     }
@@ -146,7 +150,9 @@ internal sealed class Administrator(
         // This order is open already, and gets its answer from there.
         if (!arrived.AskedBy.IsNone && _open.Exists(open => open.AskedBy == arrived.AskedBy && open.Id == arrived.Id))
             return;
-        if (_open.Count < OpenMax)
+        if (_refusals.Of(arrived, SystemTerm) is { } refusal)
+            arrived.Answer(refusal);
+        else if (_open.Count < OpenMax)
             _open.Add(arrived);
         else
             arrived.Answer(TooMany());

@@ -51,7 +51,7 @@ internal sealed class ClusterReconciler(
         if (!ReferenceEquals(cluster, _complete.Cluster) || greetings != _complete.Greetings)
         {
             // A new group takes its version from the records, for good.
-            bool mayCreate = ReachesMajority(cluster) && versions.AreRecordsCurrent(cluster);
+            bool mayCreate = ReachesMajority(cluster, system.LastStatus.CommittedConfiguration) && versions.AreRecordsCurrent(cluster);
             proposed = (mayCreate && CreateMissingGroups(system, cluster)) | UpdateMembers(system, cluster);
             _complete = proposed || !mayCreate ? default : (cluster, greetings);
         }
@@ -66,8 +66,9 @@ internal sealed class ClusterReconciler(
     /// A new group's voters include a node that is still being added. If the group needs that node for a quorum and it is lost, the group
     /// gets no leader, and so can't remove it.
     /// </summary>
-    private bool ReachesMajority(SystemState cluster) => Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter))
-        .HasQuorum(voter => voter == node.Identity.RaftId || peers.Find(voter) is { IsConnected: true });
+    private bool ReachesMajority(SystemState cluster, Configuration arrived) =>
+        Configuration.Of(MembershipPlan.IdsOf(cluster, MemberStanding.Voter))
+            .HasQuorum(voter => voter == node.Identity.RaftId || (arrived.IsVoter(voter) && peers.Find(voter) is { IsConnected: true }));
 
     private bool CreateMissingGroups(GroupReplica system, SystemState cluster)
     {

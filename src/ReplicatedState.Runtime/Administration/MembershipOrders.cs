@@ -60,7 +60,8 @@ internal sealed class MembershipOrders(
         if (member is { Standing: not MemberStanding.Leaving })
         {
             // A repeated request waits for the same end, as long as the groups are still adding the member.
-            if (open.IsBegun || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
+            bool mayBeOwn = open.IsBegun && (open.Order.AsLearner || member.Standing == MemberStanding.Voter); // nothing demotes a voter
+            if (mayBeOwn || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
             {
                 (open.Joining, open.IsBegun) = (member.Id, true);
                 return DoneWhenReached(cluster, $"'{name}' is a member.");
@@ -261,7 +262,7 @@ internal sealed class MembershipOrders(
     private static bool MayBeArriving(GroupReplica system, Member member, AdministrationOrder order) =>
         member.Standing == MemberStanding.Learner
             ? order.AsLearner && !system.Status.CommittedConfiguration.Learners.Contains(member.Id)
-            : !system.Status.CommittedConfiguration.IsVoter(member.Id);
+            : !order.AsLearner && !system.Status.CommittedConfiguration.IsVoter(member.Id);
 
     private Greeting? NewcomerNamed(SystemState cluster, string name) =>
         greetings.NewcomerNamed(name) is { } greeting
