@@ -63,6 +63,8 @@ internal sealed class IndirectWrites(SourceValues source)
     private IEnumerable<IOperation?> ObjectsChangedBy(IOperation operation) => operation switch
     {
         IMemberReferenceOperation member when StateWrites.IsTarget(member) && !IsIgnored(member.Member) => [member.Instance],
+        IPropertyReferenceOperation { Property.GetMethod: { } getter } read when ExtensionBlocks.Declare(getter) =>
+            InputsChangedBy(getter.OriginalDefinition).Any(ExtensionBlocks.Declare) ? [read.Instance] : [],
         IArrayElementReferenceOperation element when StateWrites.IsTarget(element) => [element.ArrayReference],
         IImplicitIndexerReferenceOperation element when StateWrites.IsTarget(element) => [element.Instance],
         IInvocationOperation call when StateWrites.IsMutator(call) => [call.Instance],
@@ -97,9 +99,8 @@ internal sealed class IndirectWrites(SourceValues source)
         return [.. inputs];
     }
 
-    /// <summary>The receiver of an extension block is a parameter of that block, and is passed as the instance.</summary>
     private static IOperation? Passed(IInvocationOperation call, ISymbol input) =>
-        input is IParameterSymbol { ContainingSymbol: not ITypeSymbol }
+        input is IParameterSymbol && !ExtensionBlocks.Declare(input)
             ? call.Arguments
                 .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(argument.Parameter?.OriginalDefinition, input))?.Value
             : call.Instance;

@@ -73,7 +73,7 @@ internal sealed class LoopOrder
                 if (!Commutative.Is(compound))
                     _reason = $"'{compound.Syntax}' depends on the order";
                 break;
-            case ICoalesceAssignmentOperation first when !MentionsOwn(first.Target) && MentionsOwn(first.Value):
+            case ICoalesceAssignmentOperation first when !MentionsOwn(first.Target) && !IsOwn(first.Target) && MentionsOwn(first.Value):
                 _reason = $"'{first.Target.Syntax}' keeps the value of the first element";
                 break;
             case IIncrementOrDecrementOperation increment when !IsOwn(increment.Target):
@@ -202,7 +202,8 @@ internal sealed class LoopOrder
     private bool AddsToLookedUp(IInvocationOperation call) =>
         StateWrites.IsMutator(call)
         && call.Arguments.Any(MentionsOwn)
-        && Body.Unwrap(call.Instance) is ILocalReferenceOperation { Local: { } list }
+        && Body.Unwrap(call.Instance is IConditionalAccessInstanceOperation maybe ? MachineMembers.Accessed(maybe) : call.Instance)
+            is ILocalReferenceOperation { Local: { } list }
         && (Body.Unwrap(_body.ValueOf(list)) is IPropertyReferenceOperation { Property.IsIndexer: true } indexer
             ? !IsOwn(indexer) && MayRepeat(indexer.Arguments[0].Value)
             : _body.SourceOf(list) is { Parent: IInvocationOperation lookup } table

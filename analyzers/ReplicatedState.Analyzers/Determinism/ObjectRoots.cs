@@ -27,6 +27,8 @@ internal static class ObjectRoots
         {
             switch (Body.Unwrap(operation))
             {
+                case IPropertyReferenceOperation { Property: var made } when ExtensionBlocks.Declare(made) && StateWrites.ReturnsCopy(made):
+                    return default;
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(KnownNames.StateAttribute))
                         return new ObjectRoot(member.Member, null, levels);

@@ -63,6 +63,7 @@ internal static class StateWrites
     public static bool IsMutator(IInvocationOperation invocation) =>
         invocation.Instance is { Type: { IsValueType: false } type }
         && Mutators.Contains(invocation.TargetMethod.Name)
+        && !ExtensionBlocks.Declare(invocation.TargetMethod)
         && invocation.TargetMethod is not { Name: "Reverse", ReturnsVoid: false } // that of a sorted set only enumerates
         && type.ContainingNamespace?.ToDisplayString() is { } space
         && space.StartsWith("System.Collections", StringComparison.Ordinal)
@@ -70,7 +71,8 @@ internal static class StateWrites
 
     private static bool HasObjects(IOperation array) => array.Type is IArrayTypeSymbol { ElementType.IsReferenceType: true };
 
-    private static bool ReturnsCopy(ISymbol member) => member.DeclaringSyntaxReferences.Any(static reference =>
+    /// <summary>Whether a property's expression makes a new object.</summary>
+    public static bool ReturnsCopy(ISymbol member) => member.DeclaringSyntaxReferences.Any(static reference =>
         (reference.GetSyntax() as PropertyDeclarationSyntax)?.ExpressionBody?.Expression
             is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
             or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });

@@ -13,31 +13,37 @@ internal static class UnorderedArguments
     public static void Inspect(IInvocationOperation call, Body body, BodyFacts facts)
     {
         IMethodSymbol method = call.TargetMethod.OriginalDefinition;
-        if (body.Source is not { } source || body.CallDepth == CallDepthMax || method.DeclaringSyntaxReferences.IsEmpty)
-            return;
-        if (call.Instance is { } receiver
-            && IsFollowed(receiver)
-            && ReceiverOf(method, source) is { } ofBlock
-            && UseOf(method, ofBlock, body.CallDepth + 1, source) is { } useOfReceiver)
-            UnorderedEnumeration.Report(receiver.Syntax, $"in '{method.Name}', {useOfReceiver}", facts);
+        InspectReceiver(call.Instance, method, body, facts);
         foreach (IArgumentOperation argument in call.Arguments)
         {
-            if (argument.Parameter is not { } parameter || !IsFollowed(argument.Value))
+            if (body.Source is not { } source || argument.Parameter is not { } parameter || !IsFollowed(argument.Value, method, body))
                 continue;
             (IParameterSymbol, int) passed = (parameter.OriginalDefinition, body.CallDepth + 1);
             if (source.OrderUses.GetOrAdd(passed, key => UseOf(method, key.Parameter, key.Depth, source)) is { } use)
                 UnorderedEnumeration.Report(argument.Value.Syntax, $"in '{method.Name}', {use}", facts);
         }
-
-        // A copy is reported where it is made.
-        bool IsFollowed(IOperation value) =>
-            UnorderedSources.IsUnordered(value, body) && !UnorderedSources.IsCopy(value, body) && !BodyReader.IsDeclaredSafe(method);
     }
 
-    /// <summary>The receiver of an extension block, if the method uses it. The oldest supported compiler has no API for it.</summary>
-    private static IParameterSymbol? ReceiverOf(IMethodSymbol method, SourceValues source) => source.Bodies(method)
-        .SelectMany(static callee => callee.Block.Descendants().OfType<IParameterReferenceOperation>())
-        .FirstOrDefault(static used => used.Parameter.ContainingSymbol is ITypeSymbol)?.Parameter;
+    /// <summary>The members of an extension block share its receiver, so their results can't be kept by parameter.</summary>
+    public static void InspectReceiver(IOperation? receiver, IMethodSymbol? member, Body body, BodyFacts facts)
+    {
+        if (receiver is null || member?.OriginalDefinition is not { } method || body.Source is not { } source
+            || !ExtensionBlocks.Declare(method) || !IsFollowed(receiver, method, body))
+            return;
+        IParameterSymbol? parameter = source.Bodies(method)
+            .SelectMany(static callee => callee.Block.Descendants().OfType<IParameterReferenceOperation>())
+            .FirstOrDefault(static used => ExtensionBlocks.Declare(used.Parameter))?.Parameter;
+        if (parameter is not null && UseOf(method, parameter, body.CallDepth + 1, source) is { } use)
+            UnorderedEnumeration.Report(receiver.Syntax, $"in '{(method.AssociatedSymbol ?? method).Name}', {use}", facts);
+    }
+
+    /// <summary>A copy is reported where it is made.</summary>
+    private static bool IsFollowed(IOperation value, IMethodSymbol method, Body body) =>
+        body.CallDepth < CallDepthMax
+        && !method.DeclaringSyntaxReferences.IsEmpty
+        && UnorderedSources.IsUnordered(value, body)
+        && !UnorderedSources.IsCopy(value, body)
+        && !BodyReader.IsDeclaredSafe(method);
 
     /// <summary>The first hazard that a method has only with such an argument. The depth ends a recursion.</summary>
     private static string? UseOf(IMethodSymbol method, IParameterSymbol parameter, int depth, SourceValues source) => source.Bodies(method)

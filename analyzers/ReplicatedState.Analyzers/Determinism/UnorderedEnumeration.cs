@@ -39,6 +39,7 @@ internal static class UnorderedEnumeration
                 break;
             case IPropertyReferenceOperation property:
                 UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);
+                UnorderedArguments.InspectReceiver(property.Instance, property.Property.GetMethod, body, facts);
                 break;
             case IArrayElementReferenceOperation element:
                 UnorderedAccess.Inspect(element, element.ArrayReference, element.Indices.FirstOrDefault(), body, facts);

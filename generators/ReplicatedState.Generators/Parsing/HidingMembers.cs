@@ -49,11 +49,10 @@ internal static class HidingMembers
         && getter.Locations.Any(static location => location.IsInSource)
         && !Forwards(Accessors.OnlyResult(getter), member.Name);
 
-    /// <summary>Whether a getter returns the hidden member, at most as another type.</summary>
+    /// <summary>Whether a getter returns the hidden member. A cast that fails throws, whereas <c>as</c> would encode null.</summary>
     private static bool Forwards(ExpressionSyntax? result, string name) => result switch
     {
         CastExpressionSyntax cast => Forwards(cast.Expression, name),
-        BinaryExpressionSyntax { OperatorToken.Text: "as" } cast => Forwards(cast.Left, name),
         ParenthesizedExpressionSyntax inner => Forwards(inner.Expression, name),
         PostfixUnaryExpressionSyntax { OperatorToken.Text: "!" } notNull => Forwards(notNull.Operand, name),
         MemberAccessExpressionSyntax { Expression: BaseExpressionSyntax } access => access.Name.Identifier.ValueText == name,

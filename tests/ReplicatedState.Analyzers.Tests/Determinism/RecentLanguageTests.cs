@@ -7,7 +7,7 @@ namespace ReplicatedState.Analyzers.Tests.Determinism;
 public sealed class RecentLanguageTests
 {
     private const string Head = """
-        public sealed class Lease { public int Holder { get; set; } public List<int> Tags { get; } = []; }
+        public sealed class Lease { public int? Holder { get; set; } public List<int> Tags { get; } = []; }
         public sealed class Job { public int Id { get; set; } public Lease? Lease { get; set; } }
         internal static class Extensions
         {
@@ -15,12 +15,21 @@ public sealed class RecentLanguageTests
             {
                 public int TakeFirst() { int first = all[0]; all.RemoveAt(0); return first; }
                 public int PeekFirst() => all[0];
+                public List<int> Sort(bool asCopy) => [.. all.Order()];
+            }
+
+            extension(Job job)
+            {
+                public int NextId => ++job.Id;
+                public Job Twin => new Job { Id = job.Id };
             }
 
             extension<T>(HashSet<T> set)
             {
                 public T Pick() => set.First();
                 public int Size() => set.Count;
+                public T Head => set.First();
+                public bool IsEmpty => !set.Any();
             }
         }
 
@@ -38,9 +47,15 @@ public sealed class RecentLanguageTests
     [Theory]
     [InlineData("RSM2001", "[Query] public int Next() => ⟦_list.TakeFirst()⟧;")]
     [InlineData("RSM2001", "[Query] public int Least() { ⟦_samples.Sort()⟧; return _samples[0]; }")]
+    [InlineData("RSM2001", "[Query] public int Next() => ⟦_jobs[0].NextId⟧;")]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Pick();")]
+    [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Head;")]
     [InlineData(
         "RSM1008", "[Command] public void Do() { foreach (Job job in ⟦_jobs.Values⟧) { job.Lease?.Holder = 1; break; } }")]
+    [InlineData(
+        "RSM1008",
+        "[State] private readonly Dictionary<int, List<int>> _bins = []; [Command] public void Do() "
+        + "{ foreach (Job job in ⟦_jobs.Values⟧) { _bins.TryGetValue(job.Id % 2, out var bin); bin?.Add(job.Id); } }")]
     [InlineData("RSM2011", "[Transient] private int? Sum { get => ⟦field⟧ ??= _list.Sum(); set; } [Query] public int? Get() => Sum;")]
     [InlineData(
         "RSM1010", "[Command] public void Do(double price) => _last = ⟦string.Format(\"{0}{1}{2}{3}\", \"a\", \"b\", \"c\", price)⟧;")]
@@ -54,8 +69,11 @@ public sealed class RecentLanguageTests
     [Theory]
     [InlineData("[Query] public int Next() => _list.PeekFirst() + new List<int>(_list).TakeFirst();")]
     [InlineData("[Query] public int Least() { int[] copy = [.. _samples]; copy.Sort(); return copy[0]; }")]
-    [InlineData("[Command] public int Do() => _names.Size();")]
+    [InlineData("[Query] public int Least() => _list.Sort(asCopy: true)[0];")]
+    [InlineData("[Command] public int Do() => _names.IsEmpty ? 0 : _names.Size();")]
+    [InlineData("[State] private readonly List<Job> _done = []; [Command] public void Do() { _done.Add(_jobs[0].Twin); _done[0].Id++; }")]
     [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Holder = job.Id; }")]
+    [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Holder ??= job.Id; }")]
     [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Tags.Add(job.Id); }")]
     [InlineData("[Command] public void Do(string text) => _last = text.ReplaceLineEndings(\"\\n\");")]
     public Task Harmless_code_is_not(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");

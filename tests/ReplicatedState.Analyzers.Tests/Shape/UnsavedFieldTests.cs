@@ -72,11 +72,11 @@ public sealed class UnsavedFieldTests
         + $"public class Base {{ public int Id {{ get; set; }} }} public class Thing : Base {{ {member} }}");
 
     [Fact]
-    public Task A_property_that_only_converts_the_hidden_one_is_not_reported() => Diagnosis.IsSilentAsync(
+    public Task A_property_that_only_casts_the_hidden_one_is_not_reported() => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(),
         $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} "
         + "public class Base(IReadOnlyList<int> ids) { public IReadOnlyList<int> Ids { get; } = ids; } "
-        + "public class Thing(IReadOnlyList<int> ids) : Base(ids) { public new List<int> Ids => (base.Ids as List<int>)!; }");
+        + "public class Thing(IReadOnlyList<int> ids) : Base(ids) { public new List<int> Ids => ((List<int>)base.Ids)!; }");
 
     [Fact]
     public Task A_parameter_of_the_machine_that_a_command_changes_is_reported() => Diagnosis.ReportsAsync(
