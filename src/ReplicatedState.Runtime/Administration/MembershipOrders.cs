@@ -60,8 +60,8 @@ internal sealed class MembershipOrders(
         if (member is { Standing: not MemberStanding.Leaving })
         {
             // A repeated request waits for the same end, as long as the groups are still adding the member.
-            bool mayBeOwn = open.IsBegun && (open.Order.AsLearner || member.Standing == MemberStanding.Voter); // nothing demotes a voter
-            if (mayBeOwn || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
+            bool isOwn = open.Joining == member.Id || (open.IsBegun && open.Order.AsLearner == (member.Standing == MemberStanding.Learner));
+            if (isOwn || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
             {
                 (open.Joining, open.IsBegun) = (member.Id, true);
                 return DoneWhenReached(cluster, $"'{name}' is a member.");

@@ -43,20 +43,22 @@ public sealed class CrossingOrderTests
         AssertRefused(cluster, learner, AdministrationRefusal.MemberExists);
     }
 
-    [Fact]
-    public void An_order_for_a_voter_that_arrives_late_is_not_done_by_the_addition_of_a_learner()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_order_that_arrives_late_is_not_done_by_an_addition_in_the_other_role(bool asLearner)
     {
         TestCluster cluster = TestCluster.Formed(3);
         (TestNode leader, TestNode asked, _) = RolesIn(cluster);
         TestNode newcomer = cluster.AddNewcomer();
         newcomer.Start();
         LoseOrders(cluster, from: asked);
-        TestNode.Order voter = asked.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 60_000);
-        Done(cluster, leader.Administer(AdministrationAction.AddMember, newcomer.Name, asLearner: true));
+        TestNode.Order late = asked.Administer(AdministrationAction.AddMember, newcomer.Name, timeoutMs: 60_000, asLearner);
+        Done(cluster, leader.Administer(AdministrationAction.AddMember, newcomer.Name, asLearner: !asLearner));
 
         cluster.Network.Judge = null;
 
-        AssertRefused(cluster, voter, AdministrationRefusal.MemberExists);
+        AssertRefused(cluster, late, AdministrationRefusal.MemberExists);
     }
 
     [Fact]
