@@ -30,12 +30,16 @@ public sealed class LostEntryLaneTests
         Assert.True(leader.Leads());
     }
 
-    [Fact]
-    public void A_starved_leader_whose_entries_do_not_leave_resigns()
+    [Theory]
+    [InlineData(3, 0)]
+    [InlineData(5, 1)]
+    public void A_starved_leader_whose_entries_do_not_leave_resigns(int size, int frozen)
     {
-        TestCluster cluster = TestCluster.Formed(3);
+        TestCluster cluster = TestCluster.Formed(size);
         cluster.RunFor(500);
         TestNode starved = cluster.Leader;
+        foreach (TestNode node in cluster.Nodes.Except([starved]).OrderBy(IdOf).Take(frozen))
+            node.Actors.Hold(static _ => true);
         cluster.Network.Judge = (from, _, lane, _) => from == starved.Address && lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
         starved.Command(Tally.Add("a", 1));
 
@@ -46,6 +50,8 @@ public sealed class LostEntryLaneTests
         TestCall command = cluster.Leader.Command(Tally.Add("b", 1));
         cluster.RunUntil(() => command.IsComplete);
         Assert.Equal(ReplyStatus.Ok, command.Status);
+
+        static ulong IdOf(TestNode node) => node.Running!.Status.Members.Single(static member => member.IsSelf).Id.Value;
     }
 
     [Theory]

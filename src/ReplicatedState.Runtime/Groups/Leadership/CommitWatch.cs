@@ -44,26 +44,31 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
         _hasWarned = true;
 
         // A node that stops breaks the lane too, but answers no heartbeat an election timeout later.
-        if (broken is null || nowMs - _brokenSinceMs < timeoutMs || core.ProgressOf(broken.Id) is not { RecentlyActive: true })
-            return;
-        if (broken.EntryLaneBrokeAtMs >= _sinceMs)
+        if (broken is not null && nowMs - _brokenSinceMs >= timeoutMs && core.ProgressOf(broken.Id) is { RecentlyActive: true })
             node.Log.Resigning(group.Id, group.Name, broken.Name);
+        else if (node.IsStarved && AwaitingEntries(status.Configuration) is { } waiting)
+            node.Log.ResigningStarved(group.Id, group.Name, waiting.Name);
         else
-            node.Log.ResigningStarved(group.Id, group.Name, broken.Name);
+            return;
         _waivesUntilMs = nowMs + WaiverMs;
         core.Resign();
     }
 
     /// <summary>
-    /// A connected voter that lacks the next entry, and whose lane for entries broke during this standstill. A starved thread pool neither
-    /// finishes a long write nor notices that its lane broke.
+    /// A voter that answers, and lacks the next entry. A starved pool neither ends a long write nor notices a broken lane.
     /// </summary>
+    private Peer? AwaitingEntries(Configuration members) => members.Voters
+        .Where(voter => core.ProgressOf(voter) is { RecentlyActive: true } progress && progress.Match <= _commit)
+        .Select(peers.Find)
+        .FirstOrDefault(static peer => peer is not null);
+
+    /// <summary>A connected voter that lacks the next entry, and whose lane for entries broke during this standstill.</summary>
     private Peer? WithBrokenEntryLane(Configuration members)
     {
         foreach (RaftId voter in members.Voters)
         {
             if (peers.Find(voter) is { IsConnected: true } peer
-                && (peer.EntryLaneBrokeAtMs >= _sinceMs || node.IsStarved)
+                && peer.EntryLaneBrokeAtMs >= _sinceMs
                 && core.ProgressOf(voter)?.Match <= _commit)
                 return peer;
         }
