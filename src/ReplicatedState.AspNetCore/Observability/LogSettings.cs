@@ -68,8 +68,9 @@ internal sealed class LogSettings(LiveOptions live) :
         provider?[(provider.LastIndexOfAny(['.', '+']) + 1)..].Replace("LoggerProvider", "", StringComparison.Ordinal);
 
     private static bool LetsNodeLog(LoggerFilterRule rule) =>
-        rule is { LogLevel: not LogLevel.None, CategoryName: { } category and not Audit }
-        && category.StartsWith("ReplicatedState", StringComparison.OrdinalIgnoreCase);
+        rule is { LogLevel: not LogLevel.None, CategoryName: { } category }
+        && category.StartsWith("ReplicatedState", StringComparison.OrdinalIgnoreCase)
+        && !category.StartsWith(Audit, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Has logging read its options again when the node's have changed.</summary>
     internal sealed class Changes<TOptions>(LiveOptions live) : IOptionsChangeTokenSource<TOptions>

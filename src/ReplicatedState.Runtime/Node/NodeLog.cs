@@ -243,8 +243,8 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(
         57,
         LogLevel.Warning,
-        "A write to the log took {ElapsedMs} ms, which delays commands and votes. Unless the process was paused, check the disk, or the "
-            + "database that holds the log. This warning is logged at most once a minute")]
+        "A write to the log took {ElapsedMs} ms, which delays commands and votes. Unless the process was paused or its thread pool "
+            + "starved, check the disk, or the database that holds the log. This warning is logged at most once a minute")]
     public partial void SlowWrite(long elapsedMs);
 
     [LoggerMessage(58, LogLevel.Warning, "Group {Group} ({GroupName}): a query threw. This warning is logged at most once a minute")]
@@ -258,4 +258,10 @@ internal sealed partial class NodeLog(ILogger logger)
         LogLevel.Warning,
         "Group {Group} ({GroupName}): this node gives up leadership. Its thread pool is starved, and its entries don't reach '{Member}'")]
     public partial void ResigningStarved(GroupId group, string groupName, string member);
+
+    [LoggerMessage(
+        93,
+        LogLevel.Warning,
+        "Group {Group} ({GroupName}): more than {Count} commands have failed within a minute. The rest of that minute's aren't logged")]
+    public partial void FailuresOmitted(GroupId group, string groupName, int count);
 }

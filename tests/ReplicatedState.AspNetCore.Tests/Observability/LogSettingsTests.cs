@@ -14,18 +14,18 @@ public sealed class LogSettingsTests
         ["other"] = new("Sink", "Microsoft", LogLevel.Error, null),
         ["off"] = new("Sink", null, LogLevel.None, null),
         ["allowed"] = new("Sink", "ReplicatedState", LogLevel.Error, null),
-        ["audit"] = new("Sink", "ReplicatedState.Audit", LogLevel.Information, null),
+        ["audit"] = new("Sink", "replicatedstate.audit", LogLevel.Information, null),
     };
 
     [Theory]
-    [InlineData("level", 2)]
-    [InlineData("filter", 1)]
-    [InlineData("filter other", 1)]
-    [InlineData("off", 0)]
-    [InlineData("filter off", 0)]
-    [InlineData("off audit", 0)]
-    [InlineData("off allowed", 2)]
-    public async Task The_keys_override_a_providers_level_but_neither_its_filter_nor_its_switch(string rules, int messages)
+    [InlineData("level", 2, 2)]
+    [InlineData("filter", 1, 1)]
+    [InlineData("filter other", 1, 1)]
+    [InlineData("off", 0, 0)]
+    [InlineData("filter off", 0, 0)]
+    [InlineData("off audit", 0, 2)]
+    [InlineData("off allowed", 2, 2)]
+    public async Task The_keys_override_a_providers_level_but_neither_its_filter_nor_its_switch(string rules, int ofNode, int ofAudit)
     {
         using var sink = new SinkLoggerProvider();
         await using var node = new ObservedNode("n1");
@@ -36,13 +36,14 @@ public sealed class LogSettingsTests
             .Configure<LoggerFilterOptions>(options => Array.ForEach(rules.Split(' '), name => options.Rules.Add(Rules[name])));
         await node.StartAsync();
 
-        foreach (string category in new[] { "ReplicatedState.Node", "ReplicatedState.Consensus" })
+        Assert.Equal([ofNode, ofNode, ofAudit], [Passed("Node"), Passed("Consensus"), Passed("Audit")]);
+
+        int Passed(string category)
         {
-            ILogger log = node.Get<ILoggerFactory>().CreateLogger(category);
+            ILogger log = node.Get<ILoggerFactory>().CreateLogger($"ReplicatedState.{category}");
             foreach (LogLevel level in new[] { LogLevel.Information, LogLevel.Warning })
                 log.Log(level, default, category, null, static (text, _) => text);
-
-            Assert.Equal(messages, sink.Log.Messages.Count(message => message == category));
+            return sink.Log.Messages.Count(message => message == category);
         }
     }
 

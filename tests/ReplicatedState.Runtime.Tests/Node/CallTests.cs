@@ -188,7 +188,7 @@ public sealed class CallTests
             for (int i = 0; i < 150; i++)
                 node.Command(failing);
             cluster.RunFor(61_000);
-            Assert.Equal(logged, node.Log.Count(text));
+            Assert.Equal((logged, logged / 100), (node.Log.Count(text), node.Log.Count("aren't logged")));
         }
     }
 

@@ -8,21 +8,22 @@ namespace ReplicatedState.Runtime.Groups;
 /// <remarks>One batch can hold a thousand failing commands, and a full console log blocks the applying thread of every replica.</remarks>
 internal sealed class FailedCallLog(NodeContext node, ClusterGroup group)
 {
+    private const int MessagesMax = 100;
     private readonly OnceAMinute _queries = new();
-    private readonly Allowance _commands = new();
-    private readonly Allowance _timers = new();
+    private readonly MinuteCount _commands = new();
+    private readonly MinuteCount _timers = new();
 
     /// <summary>For the thread that applies.</summary>
     public void OnCommandFailed(ulong index, Exception exception)
     {
-        if (_commands.TryTake(node.Clock.MonotonicUs))
+        if (MayLog(_commands))
             node.Log.CommandFailed(exception, group.Id, group.Name, index);
     }
 
     /// <summary>No call waits for the reply to a timer, so a rejection goes to the log. For the thread that applies.</summary>
     public void OnTimerFired(ulong index, TimerId timer, in NodeReply reply)
     {
-        if (reply.Status == ReplyStatus.Rejected && _timers.TryTake(node.Clock.MonotonicUs))
+        if (reply.Status == ReplyStatus.Rejected && MayLog(_timers))
             node.Log.TimerRejected(group.Id, group.Name, timer.Value, index, reply.Code, reply.Message);
     }
 
@@ -33,20 +34,19 @@ internal sealed class FailedCallLog(NodeContext node, ClusterGroup group)
             node.Log.QueryFailed(exception, group.Id, group.Name);
     }
 
-    private sealed class Allowance
+    private bool MayLog(MinuteCount failures)
     {
-        private const int MessagesMax = 100;
-        private readonly OnceAMinute _renewal = new();
-        private int _left;
+        long number = failures.Next(node.Clock.MonotonicUs);
+        if (number == MessagesMax + 1)
+            node.Log.FailuresOmitted(group.Id, group.Name, MessagesMax);
+        return number <= MessagesMax;
+    }
 
-        public bool TryTake(long nowUs)
-        {
-            if (_renewal.IsDue(nowUs))
-                _left = MessagesMax;
-            if (_left == 0)
-                return false;
-            _left--;
-            return true;
-        }
+    private sealed class MinuteCount
+    {
+        private readonly OnceAMinute _renewal = new();
+        private long _count;
+
+        public long Next(long nowUs) => _count = _renewal.IsDue(nowUs) ? 1 : _count + 1;
     }
 }
