@@ -34,7 +34,7 @@ internal sealed class IndirectWrites(SourceValues source)
 
     /// <summary>Whether a method changes the object on which it is called.</summary>
     public bool ChangesItsObject(IMethodSymbol method) =>
-        InputsChangedBy(method.OriginalDefinition).Any(static input => input is ITypeSymbol);
+        InputsChangedBy(method.OriginalDefinition).Any(static input => input is ITypeSymbol || ExtensionBlocks.Declare(input));
 
     private static bool IsState(ISymbol symbol) => symbol.HasAttribute(KnownNames.StateAttribute);
 

@@ -27,7 +27,8 @@ internal static class ObjectRoots
         {
             switch (Body.Unwrap(operation))
             {
-                case IPropertyReferenceOperation { Property: var made } when ExtensionBlocks.Declare(made) && StateWrites.ReturnsCopy(made):
+                case IPropertyReferenceOperation { Property: var made }
+                    when ExtensionBlocks.Declare(made) && StateWrites.ReturnsCopy(made) && !SharedParts.IsCollection(made.Type):
                     return default;
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(KnownNames.StateAttribute))

@@ -63,11 +63,15 @@ internal static class StateWrites
     public static bool IsMutator(IInvocationOperation invocation) =>
         invocation.Instance is { Type: { IsValueType: false } type }
         && Mutators.Contains(invocation.TargetMethod.Name)
-        && !ExtensionBlocks.Declare(invocation.TargetMethod)
+        && !MayOnlyRead(invocation.TargetMethod)
         && invocation.TargetMethod is not { Name: "Reverse", ReturnsVoid: false } // that of a sorted set only enumerates
         && type.ContainingNamespace?.ToDisplayString() is { } space
         && space.StartsWith("System.Collections", StringComparison.Ordinal)
         && space != "System.Collections.Immutable";
+
+    /// <summary>The body of such a method decides, not its name.</summary>
+    private static bool MayOnlyRead(IMethodSymbol method) =>
+        ExtensionBlocks.Declare(method) && !method.ReturnsVoid && !method.OriginalDefinition.DeclaringSyntaxReferences.IsEmpty;
 
     private static bool HasObjects(IOperation array) => array.Type is IArrayTypeSymbol { ElementType.IsReferenceType: true };
 

@@ -39,7 +39,9 @@ internal static class UnorderedEnumeration
                 break;
             case IPropertyReferenceOperation property:
                 UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);
-                UnorderedArguments.InspectReceiver(property.Instance, property.Property.GetMethod, body, facts);
+                bool isOnlySet = property.Parent is ISimpleAssignmentOperation set && set.Target == property;
+                UnorderedArguments.InspectReceiver(
+                    property.Instance, isOnlySet ? property.Property.SetMethod : property.Property.GetMethod, body, facts);
                 break;
             case IArrayElementReferenceOperation element:
                 UnorderedAccess.Inspect(element, element.ArrayReference, element.Indices.FirstOrDefault(), body, facts);

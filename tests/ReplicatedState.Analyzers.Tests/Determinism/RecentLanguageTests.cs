@@ -15,6 +15,7 @@ public sealed class RecentLanguageTests
             {
                 public int TakeFirst() { int first = all[0]; all.RemoveAt(0); return first; }
                 public int PeekFirst() => all[0];
+                public void RemoveFirst() => all.RemoveAt(0);
                 public List<int> Sort(bool asCopy) => [.. all.Order()];
             }
 
@@ -28,7 +29,7 @@ public sealed class RecentLanguageTests
             {
                 public T Pick() => set.First();
                 public int Size() => set.Count;
-                public T Head => set.First();
+                public T Head { get => set.First(); set => set.Add(value); }
                 public bool IsEmpty => !set.Any();
             }
         }
@@ -47,6 +48,9 @@ public sealed class RecentLanguageTests
     [Theory]
     [InlineData("RSM2001", "[Query] public int Next() => ⟦_list.TakeFirst()⟧;")]
     [InlineData("RSM2001", "[Query] public int Least() { ⟦_samples.Sort()⟧; return _samples[0]; }")]
+    [InlineData(
+        "RSM2011", "[Transient] private readonly List<int> _seen = []; [Query] public int Q() { ⟦_seen.RemoveFirst()⟧; return 0; }")]
+    [InlineData("RSM1006", "private static readonly List<int> Free = [1]; [Command] public int Do() => ⟦Free⟧.TakeFirst();")]
     [InlineData("RSM2001", "[Query] public int Next() => ⟦_jobs[0].NextId⟧;")]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Pick();")]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Head;")]
@@ -69,6 +73,7 @@ public sealed class RecentLanguageTests
     [Theory]
     [InlineData("[Query] public int Next() => _list.PeekFirst() + new List<int>(_list).TakeFirst();")]
     [InlineData("[Query] public int Least() { int[] copy = [.. _samples]; copy.Sort(); return copy[0]; }")]
+    [InlineData("[Command] public void Do() => _names.Head = \"first\";")]
     [InlineData("[Query] public int Least() => _list.Sort(asCopy: true)[0];")]
     [InlineData("[Command] public int Do() => _names.IsEmpty ? 0 : _names.Size();")]
     [InlineData("[State] private readonly List<Job> _done = []; [Command] public void Do() { _done.Add(_jobs[0].Twin); _done[0].Id++; }")]
