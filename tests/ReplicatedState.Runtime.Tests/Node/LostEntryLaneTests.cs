@@ -30,6 +30,24 @@ public sealed class LostEntryLaneTests
         Assert.True(leader.Leads());
     }
 
+    [Fact]
+    public void A_short_starvation_during_a_standstill_ends_no_leadership()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        cluster.Network.Judge = (_, _, lane, _) => lane == Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(5 * TimeoutMs);
+
+        leader.IsThreadPoolWaiting = true;
+        cluster.RunUntil(() => leader.Log.Count("waited in the thread pool") == 1);
+        cluster.RunFor(TimeoutMs / 4);
+        leader.IsThreadPoolWaiting = false;
+        cluster.RunFor(5 * TimeoutMs);
+
+        Assert.Equal(0, leader.Log.Count(Resignation));
+    }
+
     [Theory]
     [InlineData(3, 0)]
     [InlineData(5, 1)]

@@ -17,6 +17,7 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
     private ulong _commit;
     private long _sinceMs;
     private long _brokenSinceMs;
+    private long _starvedSinceMs;
     private bool _hasWarned;
     private long _waivesUntilMs = long.MinValue;
 
@@ -26,6 +27,8 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
     /// <summary>Warns once for each standstill, and resigns if entries are lost.</summary>
     public void Look(long nowMs)
     {
+        if (!node.IsStarved)
+            _starvedSinceMs = nowMs;
         CoreStatus status = core.Status;
         if (status.Role != RaftRole.Leader || status.HardState.Commit != _commit || status.Durable.Index <= _commit)
         {
@@ -46,7 +49,7 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
         // A node that stops breaks the lane too, but answers no heartbeat an election timeout later.
         if (broken is not null && nowMs - _brokenSinceMs >= timeoutMs && core.ProgressOf(broken.Id) is { RecentlyActive: true })
             node.Log.Resigning(group.Id, group.Name, broken.Name);
-        else if (node.IsStarved && AwaitingEntries(status.Configuration) is { } waiting)
+        else if (nowMs - _starvedSinceMs >= timeoutMs && AwaitingEntries(status.Configuration) is { } waiting)
             node.Log.ResigningStarved(group.Id, group.Name, waiting.Name);
         else
             return;
