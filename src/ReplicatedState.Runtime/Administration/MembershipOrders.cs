@@ -67,8 +67,10 @@ internal sealed class MembershipOrders(
                 return DoneWhenReached(cluster, $"'{name}' is a member.");
             }
 
-            return AdministrationOutcome.Refuse(
-                AdministrationRefusal.MemberExists, $"The cluster has a member '{name}' with the id {member.Id}.");
+            string exists = $"The cluster has a member '{name}' with the id {member.Id}.";
+            return open is { IsBegun: true, Order.AsLearner: true }
+                ? new(AdministrationStatus.OutcomeUnknown, $"{exists} It votes: another order has added or promoted it.")
+                : AdministrationOutcome.Refuse(AdministrationRefusal.MemberExists, exists);
         }
 
         if (!open.Joining.IsNone)

@@ -44,9 +44,9 @@ public sealed class CrossingOrderTests
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void An_order_that_arrives_late_is_not_done_by_an_addition_in_the_other_role(bool asLearner)
+    [InlineData(false, AdministrationStatus.Refused)]
+    [InlineData(true, AdministrationStatus.OutcomeUnknown)] // its learner may have been promoted
+    public void An_order_that_arrives_late_is_not_done_by_an_addition_in_the_other_role(bool asLearner, AdministrationStatus status)
     {
         TestCluster cluster = TestCluster.Formed(3);
         (TestNode leader, TestNode asked, _) = RolesIn(cluster);
@@ -58,7 +58,9 @@ public sealed class CrossingOrderTests
 
         cluster.Network.Judge = null;
 
-        AssertRefused(cluster, late, AdministrationRefusal.MemberExists);
+        cluster.RunUntil(() => late.Outcome is not null);
+        Assert.Equal(status, late.Outcome!.Status);
+        Assert.StartsWith($"The cluster has a member '{newcomer.Name}'", late.Outcome.Message, StringComparison.Ordinal);
     }
 
     [Fact]
