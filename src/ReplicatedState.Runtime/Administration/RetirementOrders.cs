@@ -43,7 +43,7 @@ internal sealed class RetirementOrders(ClusterView view, VersionOrders versions)
         {
             // The rules that will decide about the entry are checked before it is proposed.
             return Refuse(
-                rejection.Code == "machine_in_use" ? $"{rejection.Message} If it is gone for good, remove it." : rejection.Message);
+                rejection.Code == "machine_in_use" ? $"{rejection.Message} If that node is gone for good, remove it." : rejection.Message);
         }
 
         if (nowMs < open.RepeatAtMs)
