@@ -48,6 +48,7 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
     {
         for (var waited = Stopwatch.StartNew(); waited.Elapsed < TimeSpan.FromMinutes(2); await Task.Delay(200))
         {
+            _ = Cpu; // Throws if a node has ended: the others would go on, with figures that mean nothing.
             for (int node = 0; node < Processes.Length; node++)
             {
                 try
@@ -66,9 +67,16 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
         throw new TimeoutException($"{Name} has had no leader for two minutes.");
     }
 
-    private IEnumerable<long> Read(Func<Process, long> figure) => Processes.Select(id =>
+    private IEnumerable<long> Read(Func<Process, long> figure) => Processes.Select((id, node) =>
     {
-        using var process = Process.GetProcessById(id);
-        return figure(process);
+        try
+        {
+            using var process = Process.GetProcessById(id);
+            return figure(process);
+        }
+        catch (ArgumentException e)
+        {
+            throw new InvalidOperationException($"Node {node} of {Name} has ended.", e);
+        }
     });
 }

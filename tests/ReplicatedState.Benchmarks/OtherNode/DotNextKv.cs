@@ -9,7 +9,7 @@ using ReplicatedState.Benchmarks.Wire;
 
 namespace ReplicatedState.Benchmarks;
 
-/// <summary>DotNext over its TCP transport, with this project's timeouts. It syncs after it acknowledges, and takes no snapshots.</summary>
+/// <summary>DotNext over its TCP transport, with this project's timeouts. Its followers answer before they sync.</summary>
 internal sealed class DotNextKv(RaftCluster cluster, ConcurrentDictionary<string, ByteString> values) : KvService
 {
     public static async Task<KvService> StartAsync(int index, int[] ports, string directory)
@@ -55,6 +55,9 @@ internal sealed class DotNextKv(RaftCluster cluster, ConcurrentDictionary<string
 
     private sealed class Machine(DirectoryInfo snapshots) : SimpleStateMachine(snapshots)
     {
+        // Rare, so that they cost little. Without any, the log keeps a file open for each page, until the process runs out of them.
+        private const int EntriesPerSnapshot = 200_000;
+
         public ConcurrentDictionary<string, ByteString> Values { get; } = new();
 
         protected override ValueTask<bool> ApplyAsync(LogEntry entry, CancellationToken token)
@@ -65,11 +68,30 @@ internal sealed class DotNextKv(RaftCluster cluster, ConcurrentDictionary<string
                 Values[put.Key.ToStringUtf8()] = put.Value;
             }
 
-            return new(false); // asks for no snapshot
+            return new(entry.Index % EntriesPerSnapshot == 0);
         }
 
-        protected override ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token) => throw new NotSupportedException();
+        protected override async ValueTask PersistAsync(IAsyncBinaryWriter writer, CancellationToken token)
+        {
+            using var bytes = new MemoryStream();
+            using (var output = new CodedOutputStream(bytes, leaveOpen: true))
+            {
+                foreach ((string key, ByteString value) in Values)
+                {
+                    output.WriteString(key);
+                    output.WriteBytes(value);
+                }
+            }
 
-        protected override ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token) => throw new NotSupportedException();
+            await writer.Invoke(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), token);
+        }
+
+        protected override ValueTask RestoreAsync(FileInfo snapshotFile, CancellationToken token)
+        {
+            using var input = new CodedInputStream(snapshotFile.OpenRead());
+            while (!input.IsAtEnd)
+                Values[input.ReadString()] = input.ReadBytes();
+            return default;
+        }
     }
 }
