@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Analyzers.Correctness;
 using ReplicatedState.Generators.Parsing;
@@ -27,8 +28,7 @@ internal static class ObjectRoots
         {
             switch (Body.Unwrap(operation))
             {
-                case IPropertyReferenceOperation { Property: var made }
-                    when ExtensionBlocks.Declare(made) && StateWrites.ReturnsCopy(made) && !SharedParts.IsCollection(made.Type):
+                case IPropertyReferenceOperation { Property: var made } when IsCopy(made) && !MayKeepElements(made):
                     return default;
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(KnownNames.StateAttribute))
@@ -79,6 +79,9 @@ internal static class ObjectRoots
         return default;
     }
 
+    /// <summary>Whether an extension property makes a new object.</summary>
+    public static bool IsCopy(IPropertySymbol property) => ExtensionBlocks.Declare(property) && StateWrites.ReturnsCopy(property);
+
     public static bool ReturnsElement(IMethodSymbol method) => ElementMethods.Contains(method.Name) && IsOfFramework(method);
 
     public static bool IsOfFramework(ISymbol method) =>
@@ -95,6 +98,21 @@ internal static class ObjectRoots
             && (ElementMethods.Contains(call.TargetMethod.Name) || call.TargetMethod.Locations.Any(static location => location.IsInSource))
         ? value
         : null;
+
+    /// <summary>A copy of a collection has existing objects as its elements, unless it selects new ones.</summary>
+    private static bool MayKeepElements(IPropertySymbol copy) => SharedParts.IsCollection(copy.Type)
+        && !copy.DeclaringSyntaxReferences.SelectMany(static reference => reference.GetSyntax().DescendantNodes()).Any(SelectsNew);
+
+    private static bool SelectsNew(SyntaxNode node) => node switch
+    {
+        InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "Select" or "ConvertAll" } } call =>
+            !call.ArgumentList.Arguments.Any(static given => given.Expression is LambdaExpressionSyntax lambda && IsPlace(lambda.Body)),
+        SelectClauseSyntax clause => !IsPlace(clause.Expression),
+        _ => false,
+    };
+
+    private static bool IsPlace(SyntaxNode value) =>
+        value is IdentifierNameSyntax or MemberAccessExpressionSyntax or ElementAccessExpressionSyntax or PostfixUnaryExpressionSyntax;
 
     private static bool IsView(ISymbol member) => member.Name is "Values" or "Keys" or "Value" or "Key" && IsOfFramework(member);
 }

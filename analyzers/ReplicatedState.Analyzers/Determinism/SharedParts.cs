@@ -51,6 +51,7 @@ internal static class SharedParts
                     .SelectMany(argument => Of(argument.Value, body, depth + 1))
                     .Concat(Assigned(creation.Initializer).SelectMany(assigned => Of(assigned, body, depth + 1)));
             case IObjectCreationOperation or IArrayCreationOperation or ICollectionExpressionOperation:
+            case IPropertyReferenceOperation { Property: var read } when ObjectRoots.IsCopy(read) && IsCollection(read.Type):
                 return ElementsOf(value, body, depth + 1);
             case IInvocationOperation { TargetMethod.Name: var name } call
                 when ObjectRoots.IsOfFramework(call.TargetMethod) && (AllElements.Contains(name)

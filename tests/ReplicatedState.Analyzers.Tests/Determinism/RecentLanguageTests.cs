@@ -17,6 +17,14 @@ public sealed class RecentLanguageTests
                 public int PeekFirst() => all[0];
                 public void RemoveFirst() => all.RemoveAt(0);
                 public List<int> Sort(bool asCopy) => [.. all.Order()];
+                public List<int> Copy => [.. all];
+            }
+
+            extension(List<Job> jobs)
+            {
+                public List<Job> Same => [.. jobs];
+                public List<Lease> Leases => [.. jobs.Select(job => job.Lease!)];
+                public List<Job> Clones => [.. jobs.Select(job => new Job { Id = job.Id })];
             }
 
             extension(Job job)
@@ -45,6 +53,8 @@ public sealed class RecentLanguageTests
 
         """;
 
+    private const string Lists = "[State] private readonly List<Job> _open = []; [State] private List<Job> _done = []; ";
+
     [Theory]
     [InlineData("RSM2001", "[Query] public int Next() => ⟦_list.TakeFirst()⟧;")]
     [InlineData("RSM2001", "[Query] public int Least() { ⟦_samples.Sort()⟧; return _samples[0]; }")]
@@ -52,6 +62,11 @@ public sealed class RecentLanguageTests
         "RSM2011", "[Transient] private readonly List<int> _seen = []; [Query] public int Q() { ⟦_seen.RemoveFirst()⟧; return 0; }")]
     [InlineData("RSM1006", "private static readonly List<int> Free = [1]; [Command] public int Do() => ⟦Free⟧.TakeFirst();")]
     [InlineData("RSM2001", "[Query] public int Next() => ⟦_jobs[0].NextId⟧;")]
+    [InlineData("RSM1020", Lists + "[Command] public void Do() { _done.AddRange(⟦_open.Same⟧); _done[0].Id++; }")]
+    [InlineData("RSM1020", Lists + "[Command] public void Do() { _done = ⟦_open.Same⟧; _done[0].Id++; }")]
+    [InlineData(
+        "RSM1020",
+        Lists + "[State] private List<Lease> _held = []; [Command] public void Do() { _held = ⟦_open.Leases⟧; _held[0].Holder = 1; }")]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Pick();")]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧.Head;")]
     [InlineData(
@@ -77,6 +92,8 @@ public sealed class RecentLanguageTests
     [InlineData("[Query] public int Least() => _list.Sort(asCopy: true)[0];")]
     [InlineData("[Command] public int Do() => _names.IsEmpty ? 0 : _names.Size();")]
     [InlineData("[State] private readonly List<Job> _done = []; [Command] public void Do() { _done.Add(_jobs[0].Twin); _done[0].Id++; }")]
+    [InlineData(Lists + "[Command] public void Do() { _done.AddRange(_open.Clones); _done[0].Id++; }")]
+    [InlineData("[State] private List<List<int>> _past = []; [Command] public void Do() { _past.Add(_list.Copy); _past[0].Add(1); }")]
     [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Holder = job.Id; }")]
     [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Holder ??= job.Id; }")]
     [InlineData("[Command] public void Do() { foreach (Job job in _jobs.Values) job.Lease?.Tags.Add(job.Id); }")]
