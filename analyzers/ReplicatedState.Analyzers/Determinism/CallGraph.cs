@@ -18,20 +18,30 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
     {
         var cameFrom = new Dictionary<ISymbol, ISymbol?>(SymbolEqualityComparer.Default);
         var queue = new Queue<ISymbol>();
-        foreach (ISymbol root in roots)
-            Visit(root, null);
-        while (queue.Count > 0)
-        {
-            ISymbol symbol = queue.Dequeue();
-            if (bodies.TryGetValue(symbol, out BodyFacts facts))
-            {
-                yield return new Reached(symbol, facts, cameFrom);
-                foreach (ISymbol call in facts.Calls)
-                    Visit(call, symbol);
-            }
+        ISymbol[] declared = [.. roots];
 
-            foreach (ISymbol implied in Implied(symbol))
-                Visit(implied, symbol);
+        // What only a partial root reaches is a warning, because released programs with it have to keep compiling.
+        IEnumerable<ISymbol> parts =
+            declared.OfType<IMethodSymbol>().Select(static root => root.PartialImplementationPart).OfType<ISymbol>();
+        return [.. Search(declared, isCertain: true), .. Search(parts, isCertain: false)];
+
+        IEnumerable<Reached> Search(IEnumerable<ISymbol> first, bool isCertain)
+        {
+            foreach (ISymbol root in first)
+                Visit(root, null);
+            while (queue.Count > 0)
+            {
+                ISymbol symbol = queue.Dequeue();
+                if (bodies.TryGetValue(symbol, out BodyFacts facts))
+                {
+                    yield return new Reached(symbol, facts, cameFrom, isCertain);
+                    foreach (ISymbol call in facts.Calls)
+                        Visit(call, symbol);
+                }
+
+                foreach (ISymbol implied in Implied(symbol))
+                    Visit(implied, symbol);
+            }
         }
 
         void Visit(ISymbol symbol, ISymbol? from)
@@ -126,11 +136,14 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
 }
 
 /// <summary>A body that a root reaches.</summary>
-internal readonly struct Reached(ISymbol body, BodyFacts facts, IReadOnlyDictionary<ISymbol, ISymbol?> cameFrom)
+internal readonly struct Reached(ISymbol body, BodyFacts facts, IReadOnlyDictionary<ISymbol, ISymbol?> cameFrom, bool isCertain)
 {
     public ISymbol Body => body;
 
     public BodyFacts Facts => facts;
+
+    /// <summary>Whether its hazards may be errors.</summary>
+    public bool IsCertain => isCertain;
 
     /// <summary>The shortest chain of calls from a root.</summary>
     public IReadOnlyList<ISymbol> CallChain()
@@ -142,6 +155,7 @@ internal readonly struct Reached(ISymbol body, BodyFacts facts, IReadOnlyDiction
         return chain;
     }
 
-    /// <summary>The chain as text. It is built only for a diagnostic, because chains may be long, and most bodies have no hazard.</summary>
-    public string DescribeCallChain() => CallGraph.Describe(CallChain());
+    /// <summary>The diagnostic with the chain, which is built only here: chains may be long, and most bodies have no hazard.</summary>
+    public Diagnostic ToDiagnostic(Hazard hazard) =>
+        (isCertain ? hazard : hazard with { IsCertain = false }).ToDiagnostic(CallGraph.Describe(CallChain()));
 }

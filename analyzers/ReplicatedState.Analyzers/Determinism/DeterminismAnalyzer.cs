@@ -87,21 +87,25 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         Reached[] all = [.. graph.Reach(roots)];
         ReportPossibleHazards(context, graph, all);
         OutsideObjects.Report(context, bodies, all);
+        Reached[] queried = [.. graph.Reach(Queries(machines))];
+        HashSet<Hazard> certainInQueries =
+            [.. queried.Where(static reached => reached.IsCertain).SelectMany(static reached => reached.Facts.Hazards).Where(IsNestedCall)];
         foreach (Reached reached in all)
         {
             context.CancellationToken.ThrowIfCancellationRequested();
-            calling.UnionWith(reached.Facts.Hazards.Where(IsNestedCall));
+            Hazard[] hazards = [.. reached.Facts.Hazards.Where(hazard => reached.IsCertain || !certainInQueries.Contains(hazard))];
+            calling.UnionWith(hazards.Where(IsNestedCall));
             if (IsRoot(reached.Body))
                 continue;
-            foreach (Hazard hazard in reached.Facts.Hazards)
-                context.ReportDiagnostic(hazard.ToDiagnostic(reached.DescribeCallChain()));
+            foreach (Hazard hazard in hazards)
+                context.ReportDiagnostic(reached.ToDiagnostic(hazard));
         }
 
         // A query may use what differs between replicas, but it must not wait for a log.
-        foreach (Reached reached in graph.Reach(Queries(machines)))
+        foreach (Reached reached in queried)
         {
             foreach (Hazard hazard in reached.Facts.Hazards.Where(hazard => IsNestedCall(hazard) && !calling.Contains(hazard)))
-                context.ReportDiagnostic(hazard.ToDiagnostic(reached.DescribeCallChain()));
+                context.ReportDiagnostic(reached.ToDiagnostic(hazard));
         }
     }
 
@@ -127,8 +131,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                 string compared = uses.AreCompared(possible.Type)
                     ? $", and a command compares '{possible.Type.ToShortName()}' by reference"
                     : "";
-                context.ReportDiagnostic(
-                    (possible.Hazard with { Detail = possible.Hazard.Detail + compared }).ToDiagnostic(reached.DescribeCallChain()));
+                context.ReportDiagnostic(reached.ToDiagnostic(possible.Hazard with { Detail = possible.Hazard.Detail + compared }));
             }
         }
     }
@@ -144,7 +147,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             foreach (StateWrite write in reached.Facts.CacheWrites)
             {
                 var race = new Hazard(CorrectnessRules.CacheRace, write.Location, write.Member.Name, "");
-                context.ReportDiagnostic(race.ToDiagnostic(reached.DescribeCallChain()));
+                context.ReportDiagnostic(reached.ToDiagnostic(race));
             }
 
             void Report(IEnumerable<StateWrite> writes, bool isCertain)
@@ -153,7 +156,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
                     .Where(static write => write.Member.ContainingType.HasAttribute(KnownNames.MachineAttribute)))
                 {
                     var hazard = new Hazard(CorrectnessRules.QueryWrites, write.Location, write.Member.Name, "", isCertain);
-                    context.ReportDiagnostic(hazard.ToDiagnostic(reached.DescribeCallChain()));
+                    context.ReportDiagnostic(reached.ToDiagnostic(hazard));
                 }
             }
         }
@@ -166,7 +169,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
             .Where(static reached => !WaitingQuery.IsPaged(reached.Body)))
         {
             foreach (Hazard wait in reached.Facts.Waits)
-                context.ReportDiagnostic(wait.ToDiagnostic(reached.DescribeCallChain()));
+                context.ReportDiagnostic(reached.ToDiagnostic(wait));
         }
     }
 

@@ -55,8 +55,8 @@ internal static class OutsideObjects
                     } ? "other classes can set it"
                     : null;
                 if (giver is not null)
-                    context.ReportDiagnostic(new Hazard(DeterminismRules.OutsideObject, place.GetLocation(), member.Name, giver)
-                        .ToDiagnostic(reached.DescribeCallChain()));
+                    context.ReportDiagnostic(
+                        reached.ToDiagnostic(new Hazard(DeterminismRules.OutsideObject, place.GetLocation(), member.Name, giver)));
             }
         }
     }

@@ -50,6 +50,19 @@ public sealed class NestedCallTests
     public Task A_client_that_a_command_reaches_is_reported(string members) =>
         Diagnosis.FindsWithClientsAsync(new DeterminismAnalyzer(), "RSM2004", Head + members);
 
+    [Fact]
+    public async Task A_client_that_a_query_and_a_partial_command_reach_is_one_error()
+    {
+        const string Members = "[Command] public partial void Do(); public partial void Do() => Notifier.Tell(++_sold); "
+            + "[Query] public long Count() { Notifier.Tell(1); return _sold; } } static class Notifier { "
+            + "public static readonly IStockClient Stock = null!; public static void Tell(long count) => _ = Stock.TakeAsync(count); }";
+
+        Diagnostic found = Assert.Single(
+            await Diagnosis.AnalyzeAsync(Diagnosis.Generate(Diagnosis.Compile(Head + Members)), [], new DeterminismAnalyzer()));
+
+        Assert.Equal(("RSM2004", DiagnosticSeverity.Error), (found.Id, found.Severity));
+    }
+
     [Theory]
     [InlineData(
         "[Command] public void Do() => _sold++; } class Desk(IStockClient stock, IShopClient shop) { "
