@@ -108,6 +108,9 @@ internal static class CallParser
                 location,
                 method.Name,
                 method.IsStatic ? "static" : method.IsGenericMethod ? "generic" : "not an ordinary method");
+        if (method.IsObsoleteAsError(method.ContainingType))
+            defects.Add(
+                DefectKind.WrongMethodShape, location, method.Name, "[Obsolete] as an error, so the generated code can't call it");
         if (!isCommand && method.Parameters.Any(static parameter =>
             (parameter.Type as INamedTypeSymbol)?.ToMetadataName() == KnownNames.CommandContext))
             defects.Add(

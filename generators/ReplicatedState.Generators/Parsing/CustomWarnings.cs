@@ -76,7 +76,7 @@ internal sealed class CustomWarnings
             if (attribute.AttributeClass is not { } type)
                 continue;
             string name = type.ToMetadataName();
-            if (name == "System.ObsoleteAttribute")
+            if (name == KnownNames.Obsolete)
                 Add(attribute.Named("DiagnosticId", ""));
             else if (name == "System.Diagnostics.CodeAnalysis.ExperimentalAttribute" && attribute.ConstructorArguments.Length == 1)
                 Add(attribute.ConstructorArguments[0].Value as string);

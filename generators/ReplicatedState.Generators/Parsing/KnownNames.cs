@@ -28,4 +28,5 @@ internal static class KnownNames
     public const string Union = "MessagePack.UnionAttribute";
     public const string MessagePackFormatter = "MessagePack.MessagePackFormatterAttribute";
     public const string SerializationConstructor = "MessagePack.SerializationConstructorAttribute";
+    public const string Obsolete = "System.ObsoleteAttribute";
 }

@@ -19,6 +19,12 @@ internal static class MemberParser
             return null;
         }
 
+        if (slot.IsObsoleteAsError(types.Scope))
+        {
+            reason = "is [Obsolete] as an error, so the generated code can't read it; make that a warning";
+            return null;
+        }
+
         if (types.Find(type, out reason, slot.FindAttribute(KnownNames.MessagePackFormatter)) is not { } use)
         {
             reason = $"is of type {type.ToShortName()}, which {reason}";

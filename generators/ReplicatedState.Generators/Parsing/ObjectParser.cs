@@ -54,7 +54,7 @@ internal static class ObjectParser
             return null;
         }
 
-        if ((HidingMembers.Refusal(slots) ?? UnsetRequiredMember(type, slots)) is { } refusal)
+        if ((HidingMembers.Refusal(slots) ?? UnsetRequiredMember(type, slots, constructor)) is { } refusal)
         {
             reason = refusal;
             return null;
@@ -183,9 +183,9 @@ internal static class ObjectParser
     }
 
     /// <summary>C# lets nobody create the object without setting such a member.</summary>
-    private static string? UnsetRequiredMember(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots)
+    private static string? UnsetRequiredMember(INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots, IMethodSymbol chosen)
     {
-        if (type.InstanceConstructors.Any(static constructor => constructor.HasAttribute(MemberParser.SetsRequiredMembers)))
+        if (chosen.HasAttribute(MemberParser.SetsRequiredMembers))
             return null;
         for (INamedTypeSymbol? declaring = type; declaring is not null; declaring = declaring.BaseType)
         {

@@ -44,6 +44,12 @@ internal static class SymbolExtensions
 
     public static bool HasAttribute(this ISymbol symbol, string metadataName) => symbol.FindAttribute(metadataName) is not null;
 
+    /// <summary>Whether code in a scope can't use a member. No pragma suppresses that error, but an obsolete scope does.</summary>
+    /// <remarks>The compiler only warns if the attribute has no message, and ignores it on an override.</remarks>
+    public static bool IsObsoleteAsError(this ISymbol member, ISymbol scope) =>
+        member.FindAttribute(KnownNames.Obsolete)?.ConstructorArguments is { Length: 2 } arguments
+        && arguments[0].Value is string && arguments[1].Value is true && !member.IsOverride && !scope.HasAttribute(KnownNames.Obsolete);
+
     /// <summary>The declarations with the code of a method. A partial one has none in the part that its type lists.</summary>
     /// <remarks>Not for what decides an encoding: released programs were compiled as if a partial constructor were empty.</remarks>
     public static ImmutableArray<SyntaxReference> CodeReferences(this IMethodSymbol method) =>

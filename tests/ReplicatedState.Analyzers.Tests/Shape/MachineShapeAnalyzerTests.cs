@@ -85,8 +85,17 @@ public sealed class MachineShapeAnalyzerTests
     [Theory]
     [InlineData("public static int ⟦Do⟧() => 1;", "static")]
     [InlineData("public int ⟦Do⟧<T>() => 1;", "generic")]
+    [InlineData("[Obsolete(\"Gone.\", true)] public int ⟦Do⟧() => 1;", "[Obsolete] as an error, so the generated code can't call it")]
     public Task RSM0007_a_command_is_an_ordinary_instance_method(string method, string what) => ReportsAsync(
         "RSM0007", $"'Do' is {what}; a command or query is an ordinary instance method", Head + Command + $"[Command] {method} }}");
+
+    [Theory]
+    [InlineData("[Command, Obsolete(null, true)] public void Do() { } }")]
+    [InlineData(
+        "[Command] public void Do(Order order) { } } public class Item { public virtual int Id { get; set; } } "
+        + "public sealed class Order : Item { [Obsolete(\"Gone.\", true)] public override int Id { get; set; } }")]
+    public Task An_obsolete_member_that_the_compiler_only_warns_of_is_accepted(string rest) =>
+        Diagnosis.IsSilentAsync(new MachineShapeAnalyzer(), Head + Command + rest);
 
     [Fact]
     public Task RSM0007_a_query_has_no_context() => Diagnosis.FindsAsync(

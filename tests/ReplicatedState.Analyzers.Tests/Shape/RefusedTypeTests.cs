@@ -93,6 +93,13 @@ public sealed class RefusedTypeTests
         + "public sealed class Order : Item;",
         "has the required member 'Twice', which isn't encoded; remove 'required'")]
     [InlineData(
+        "public sealed class Order { public int Id { get; set; } [IgnoreMember] public required string Display { get; init; } "
+        + "public Order() { } [System.Diagnostics.CodeAnalysis.SetsRequiredMembers] public Order(Guid seed) => Display = \"\"; }",
+        "has the required member 'Display', which isn't encoded; remove 'required'")]
+    [InlineData(
+        "public sealed class Order { [Obsolete(\"Gone.\", error: true)] public int Id { get; set; } }",
+        "has the member 'Id', which is [Obsolete] as an error, so the generated code can't read it; make that a warning")]
+    [InlineData(
         "[Union(0, typeof(A))] public abstract class Order; file sealed class A : Order;",
         "has the [Union] case A, which is visible only in its own file; declare it 'internal' instead of 'file'")]
     [InlineData(
