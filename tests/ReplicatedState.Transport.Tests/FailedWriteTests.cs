@@ -17,10 +17,13 @@ public sealed class FailedWriteTests
 {
     private readonly TransportSettings _settings = new GrpcTransportOptions().ToSettings(TimeProvider.System);
 
-    [Fact]
-    public async Task A_lane_ends_its_stream_so_that_it_is_dialled_again()
+    [Theory]
+    [InlineData(typeof(InsufficientMemoryException))]
+    [InlineData(typeof(IOException))]
+    [InlineData(typeof(InvalidOperationException))]
+    public async Task A_lane_ends_its_stream_so_that_it_is_dialled_again(Type failure)
     {
-        using var stream = new StarvedStream();
+        using var stream = new StarvedStream { Failure = (Exception)Activator.CreateInstance(failure, "No memory.")! };
         var queue = new LaneQueue(_settings);
         queue.Open(_settings.MaxMessageSize);
         queue.Resume();

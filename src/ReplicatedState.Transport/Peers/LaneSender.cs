@@ -67,10 +67,15 @@ internal sealed partial class LaneSender : IDisposable
 
     private async Task RunAsync(LaneSender control)
     {
+        Exception? unexpected = null;
         while (!_stop.IsCancellationRequested)
         {
             try
             {
+                // The recovery is inside too, because it can lack memory as well.
+                if (unexpected is not null)
+                    await RecoverAsync(unexpected).ConfigureAwait(false);
+                unexpected = null;
                 await RunOnceAsync(control).ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
@@ -80,12 +85,22 @@ internal sealed partial class LaneSender : IDisposable
             catch (Exception e)
             {
                 // A mistake in this program must not cut the node off for good.
-                LogBroken(_logger, e, _lane, _address);
-                _queue.Close();
-                _dialler.OnDisconnected(_lane);
-                await Task.Delay(_options.ReconnectDelayMax, _time, _stop.Token)
-                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                unexpected = e;
             }
+        }
+    }
+
+    private async Task RecoverAsync(Exception unexpected)
+    {
+        try
+        {
+            LogBroken(_logger, unexpected, _lane, _address);
+            _queue.Close();
+            _dialler.OnDisconnected(_lane);
+        }
+        finally
+        {
+            await Task.Delay(_options.ReconnectDelayMax, _time, _stop.Token).ConfigureAwait(false);
         }
     }
 

@@ -11,11 +11,10 @@ internal sealed class LaneWriter(Lane lane, LaneQueue queue, TransportSettings o
     public async Task<string?> RunAsync(IDialledStream stream, int? peersFrameSizeMax, CancellationToken serving)
     {
         var message = new FramesMessage();
-
-        // The control lane isn't compressed, because elections and leases wait for its messages.
-        using FrameDeflater? deflater = options.CompressionLevel is { } level && lane != Lane.Control ? new FrameDeflater(level) : null;
         try
         {
+            // The control lane isn't compressed, because elections and leases wait for its messages.
+            using FrameDeflater? deflater = options.CompressionLevel is { } level && lane != Lane.Control ? new FrameDeflater(level) : null;
             while (queue.TryFill(message, out bool isOver) || !isOver)
             {
                 if (message.Size == 0)
@@ -46,13 +45,13 @@ internal sealed class LaneWriter(Lane lane, LaneQueue queue, TransportSettings o
         }
         catch (Exception e)
         {
-            // The reading side notices a broken connection too, but no failure of this process, such as a lack of memory.
-            if (!ConnectionFailure.IsOne(e))
-                stream.Dispose();
-            message.Clear();
-
             // A reading side that has ended first has the reason, and has cancelled this write.
-            return serving.IsCancellationRequested && ConnectionFailure.IsOne(e) ? null : ConnectionFailure.Reason(e);
+            bool wasCancelled = serving.IsCancellationRequested && ConnectionFailure.IsOne(e);
+
+            // The reading side notices no failure of this process. The type doesn't tell those apart: zlib throws an IOException.
+            stream.Dispose();
+            message.Clear();
+            return wasCancelled ? null : ConnectionFailure.Reason(e);
         }
     }
 }

@@ -17,6 +17,9 @@ internal sealed class RecordingDialler(string name = "node") : IPeerDialler
     /// <summary>Called while a welcome is heard.</summary>
     public Action<Lane>? Welcomed { get; set; }
 
+    /// <summary>Called when a lane has ended, or wasn't opened.</summary>
+    public Action<Lane>? Down { get; set; }
+
     public bool IsUp(Lane lane) => Volatile.Read(ref _up[(int)lane]) == 1;
 
     public bool AllUp => IsUp(Lane.Control) && IsUp(Lane.Bulk) && IsUp(Lane.Snapshot);
@@ -37,5 +40,8 @@ internal sealed class RecordingDialler(string name = "node") : IPeerDialler
     {
         Volatile.Write(ref _up[(int)lane], 0);
         Disconnects.Enqueue(lane);
+        Down?.Invoke(lane);
     }
+
+    public void OnNotOpened(Lane lane, string reason) => Down?.Invoke(lane);
 }

@@ -194,4 +194,26 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
         await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
         Assert.Equal(2, errors);
     }
+
+    [Fact]
+    public async Task A_lane_is_opened_again_if_the_recovery_from_an_error_fails_too()
+    {
+        await using NodeHost host =
+            await StartAsync(configure: static options => options.ReconnectDelayMax = options.ReconnectDelay);
+        host.Transport.Start(new RecordingReceiver());
+        int calls = 0;
+        var dialler = new RecordingDialler { Welcomed = Fail, Down = Fail };
+
+        using IPeerLink link = host.Transport.Connect(host.Address, dialler);
+
+        await Wait.UntilAsync(() => dialler.AllUp, "all lanes are up");
+        Assert.Contains(Lane.Control, dialler.Disconnects);
+
+        // The welcome fails, then the report of that, and then the recovery.
+        void Fail(Lane lane)
+        {
+            if (lane == Lane.Control && Interlocked.Increment(ref calls) <= 3)
+                throw new InsufficientMemoryException();
+        }
+    }
 }
