@@ -16,6 +16,9 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
     private Sample? _before;
     private long _beganAtMs;
 
+    /// <summary>Starts the threads that measure.</summary>
+    public TaskScheduler Threads { get; init; } = TaskScheduler.Default;
+
     public DataSizes? Sizes => Current?.Sizes;
 
     public long? FreeBytes => Current?.FreeBytes;
@@ -30,7 +33,7 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
                 if (_last is null || (_last.IsCompleted && clock.MonotonicMs - _beganAtMs >= intervalMs))
                 {
                     (_before, _beganAtMs) = (Finished, clock.MonotonicMs);
-                    _last = Task.Factory.StartNew(Measure, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                    _last = StartSample();
                     Task.WaitAny([_last], WaitMsMax);
                 }
 
@@ -44,6 +47,19 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
 
     /// <summary>The size of a group's newest snapshot; 0 if it has none.</summary>
     public long? SnapshotBytes(GroupId group) => Current?.SnapshotBytes.GetValueOrDefault(group.Value);
+
+    private Task<Sample> StartSample()
+    {
+        try
+        {
+            return Task.Factory.StartNew(Measure, CancellationToken.None, TaskCreationOptions.LongRunning, Threads);
+        }
+        catch (TaskSchedulerException)
+        {
+            // The system refused the thread, and the next interval tries again.
+            return Task.FromCanceled<Sample>(new CancellationToken(canceled: true));
+        }
+    }
 
     private Sample Measure()
     {

@@ -18,6 +18,7 @@ internal class ReloadedFiles<T>
     private volatile T _current;
     private Task _check = Task.CompletedTask;
     private bool _wasSlow;
+    private bool _wasRefused;
     private bool _isHangReported;
     private string[] _fingerprints;
     private long _checkedAt;
@@ -57,13 +58,30 @@ internal class ReloadedFiles<T>
     /// <summary>The same without a look at the files.</summary>
     public T Last => _current;
 
+    /// <summary>Starts the threads that read the files.</summary>
+    public TaskScheduler Threads { get; init; } = TaskScheduler.Default;
+
+    private string Files => string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
+
     private void Check()
     {
         // If every read is slow, callers that waited for each one would be blocked most of the time.
         bool waits = !_wasSlow;
         _isHangReported &= _wasSlow;
         _checkedAt = _time.GetTimestamp();
-        _check = Task.Factory.StartNew(Refresh, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            _check = Task.Factory.StartNew(Refresh, CancellationToken.None, TaskCreationOptions.LongRunning, Threads);
+            _wasRefused = false;
+        }
+        catch (TaskSchedulerException)
+        {
+            // The caller may be a timer, whose exception would end the process.
+            if (!_wasRefused)
+                _onProblem?.Invoke($"The system refused a thread to read {Files}. Check the process's limits of threads and memory.");
+            _wasRefused = true;
+        }
+
         if (waits && !_check.Wait(WaitMsMax))
             ReportHang();
     }
@@ -73,8 +91,7 @@ internal class ReloadedFiles<T>
         if (_isHangReported)
             return;
         _isHangReported = true;
-        string files = string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
-        _onProblem?.Invoke($"Reading {files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
+        _onProblem?.Invoke($"Reading {Files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
     }
 
     private void Refresh()

@@ -115,8 +115,9 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     public void Fail(string sentence, Exception? cause)
     {
         // The caller names the work that failed, such as reading a file, which would send the operator to the disk.
+        // .NET reports a refused thread with the same exception.
         if (cause?.GetBaseException() is OutOfMemoryException)
-            sentence = "The process has run out of memory, so the node stops. Raise its memory limit, and restart it.";
+            sentence = "The process has run out of memory or threads, so the node stops. Raise that limit, and restart it.";
         var failure = new NodeFailure(sentence, cause);
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)
             return;

@@ -21,8 +21,8 @@ public sealed class ThreadedScheduler(IClock clock) : IScheduler, IDisposable
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
             var thread = new ActorThread(actor, clock);
+            thread.Start(); // first, because nothing can wait for a thread that the system has refused
             _threads.Add(thread);
-            thread.Start();
             return thread;
         }
     }

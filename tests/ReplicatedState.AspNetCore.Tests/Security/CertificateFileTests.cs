@@ -143,6 +143,26 @@ public sealed class CertificateFileTests : IDisposable
         }
     }
 
+    [Fact]
+    public void A_refused_thread_is_reported_once_and_a_later_check_reads_the_files()
+    {
+        string file = _authority.Issue("node.pem", ["n1"]);
+        (var time, var problems) = (new FakeTimeProvider(), new List<string>());
+        var store = new CertificateStore(new CertificateFiles(file, "", "", ""), time, problems.Add) { Threads = new ScarceThreads(2) };
+        _authority.Issue("node.pem", ["n2"]);
+
+        string[] subjects = [SubjectLater(), SubjectLater(), SubjectLater()];
+
+        Assert.Equal(["CN=n1", "CN=n1", "CN=n2"], subjects);
+        Assert.StartsWith($"The system refused a thread to read {file}.", Assert.Single(problems), StringComparison.Ordinal);
+
+        string SubjectLater()
+        {
+            time.Advance(TimeSpan.FromSeconds(2));
+            return store.Current.Own!.TargetCertificate.Subject;
+        }
+    }
+
     [SkippableFact]
     public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
     {

@@ -11,6 +11,9 @@ internal sealed class TroubledComputer : IClock, IDisk
 
     public long SkewMs { get; set; }
 
+    /// <summary>How far the monotonic clock has jumped ahead.</summary>
+    public long SkippedMs { get; set; }
+
     public long Free { get; set; } = 1L << 40;
 
     /// <summary>Runs before each sync of a file.</summary>
@@ -39,9 +42,9 @@ internal sealed class TroubledComputer : IClock, IDisk
         }
     }
 
-    public long MonotonicMs => _clock.MonotonicMs;
+    public long MonotonicMs => _clock.MonotonicMs + SkippedMs;
 
-    public long MonotonicUs => _clock.MonotonicUs;
+    public long MonotonicUs => _clock.MonotonicUs + (SkippedMs * 1000);
 
     public IStorageFile Open(string path, FileOpenMode mode) => new SyncedFile(_disk.Open(path, mode), this);
 
