@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
 using ReplicatedState.AspNetCore.Tests.Calls;
 using Reply = ReplicatedState.AspNetCore.Tests.Administration.ShopCluster.Reply;
 
@@ -11,7 +12,7 @@ public sealed class ClusterRouteTests
     [Fact]
     public async Task A_node_that_is_not_up_yet_is_added_through_a_follower_and_removed_again()
     {
-        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        await using ShopCluster cluster = await ShopCluster.FormAsync(KeepLeaders);
         string leader = await cluster.LeaderAsync();
         string follower = ShopCluster.Founders.First(name => name != leader);
         string addition = $$"""{"node_id": "n4", "address": "localhost", "port": {{cluster.PeerPortOf("n4")}}}""";
@@ -50,10 +51,11 @@ public sealed class ClusterRouteTests
     public async Task The_headers_describe_the_group_that_the_request_names()
     {
         await using ShopCluster cluster = await ShopCluster.FormAsync(
-            machines: static node => node.AddStateMachine<Shop>("north").AddStateMachine<Shop>("south"));
+            KeepLeaders, static node => node.AddStateMachine<Shop>("north").AddStateMachine<Shop>("south"));
         Reply main = await cluster.GetAsync("n1", "leader");
         string other = ShopCluster.Founders.First(name => name != main.Headers.GetValueOrDefault("X-Consensus-Leader-ID"));
-        await cluster.PostAsync("n1", "leader/transfer?group=north", $$"""{"target_node_id": "{{other}}"}""");
+        Reply moved = await cluster.PostAsync("n1", "leader/transfer?group=north", $$"""{"target_node_id": "{{other}}"}""");
+        Assert.True(moved.Status == HttpStatusCode.OK, moved.Text);
 
         Reply north = await cluster.GetAsync("n1", "leader?group=north");
 
@@ -80,7 +82,7 @@ public sealed class ClusterRouteTests
     [Fact]
     public async Task Leadership_moves_through_any_node_and_is_known_there_when_the_answer_comes()
     {
-        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        await using ShopCluster cluster = await ShopCluster.FormAsync(KeepLeaders);
         string leader = await cluster.LeaderAsync();
         string[] others = [.. ShopCluster.Founders.Where(name => name != leader)];
         ulong term = (await cluster.GetAsync(leader, "leader"))["term"].GetUInt64();
@@ -132,13 +134,17 @@ public sealed class ClusterRouteTests
         await cluster.ReadyAsync("n3");
     }
 
-    [Fact]
-    public async Task A_caller_that_does_not_wait_can_ask_how_the_change_ended()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_caller_that_does_not_wait_can_ask_how_the_change_ended(bool asksLeader)
     {
-        await using ShopCluster cluster = await ShopCluster.FormAsync();
+        await using ShopCluster cluster = await ShopCluster.FormAsync(KeepLeaders);
+        string leader = (await cluster.GetAsync("n1", "leader?group=system"))["leader_id"].GetString()!;
+        string asked = ShopCluster.Founders.First(name => name == leader == asksLeader);
 
         Reply begun = await cluster.PostAsync(
-            "n1", "cluster/nodes?wait=false&timeout=5s", """{"node_id": "n4", "address": "n4.example", "port": 7000}""");
+            asked, "cluster/nodes?wait=false&timeout=5s", """{"node_id": "n4", "address": "n4.example", "port": 7000}""");
         Assert.Equal((HttpStatusCode.Accepted, "running"), (begun.Status, begun["status"].GetString()));
         Assert.Equal($"/consensus/cluster/changes/{begun["change_id"].GetString()}", begun.Headers["Location"]);
 
@@ -147,12 +153,20 @@ public sealed class ClusterRouteTests
             "the change to end",
             async () =>
             {
-                change = await cluster.GetAsync("n1", $"cluster/changes/{begun["change_id"].GetString()}");
+                change = await cluster.GetAsync(asked, $"cluster/changes/{begun["change_id"].GetString()}");
                 return change["status"].GetString() != "running";
             },
-            "n1");
+            asked);
         Assert.Equal("failed", change["status"].GetString());
-        Assert.Contains("n4", change["error"].GetString(), StringComparison.Ordinal);
-        Assert.Equal(HttpStatusCode.NotFound, (await cluster.GetAsync("n1", "cluster/changes/none")).Status);
+        // A follower gives up shortly after the leader, and may do so before the leader's reason has arrived.
+        Assert.Matches(asksLeader ? "n4" : "n4|not seen to end in time", change["error"].GetString());
+        Assert.Equal(HttpStatusCode.NotFound, (await cluster.GetAsync(asked, "cluster/changes/none")).Status);
+    }
+
+    /// <summary>A pause of a busy computer starts no election.</summary>
+    private static void KeepLeaders(WebApplicationBuilder builder, string name)
+    {
+        builder.Configuration["consensus:raft:election_timeout_min"] = "5s";
+        builder.Configuration["consensus:raft:election_timeout_max"] = "8s";
     }
 }

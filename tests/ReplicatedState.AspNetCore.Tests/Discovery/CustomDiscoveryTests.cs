@@ -11,7 +11,7 @@ public sealed class CustomDiscoveryTests
     {
         await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));
         foreach (ObservedNode node in trio.Nodes)
-            node.Discovery = new Unreliable([.. DiscoveredTrio.Hosts.Select(host => $"{host}:{trio.Port}\n"), "no address"]);
+            node.Discovery = new Unreliable(node, [.. DiscoveredTrio.Hosts.Select(host => $"{host}:{trio.Port}\n"), "no address"]);
         await trio.StartAsync();
         await trio.AssertOneClusterAsync();
         await trio.LogsAsync("the look-up failed: the inventory is closed");
@@ -119,17 +119,21 @@ public sealed class CustomDiscoveryTests
         public override string ToString() => "nodes.txt";
     }
 
-    private sealed class Unreliable(IReadOnlyList<string> addresses) : INodeDiscovery
+    private sealed class Unreliable(ObservedNode node, IReadOnlyList<string> addresses) : INodeDiscovery
     {
         private int _calls;
 
-        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => ++_calls switch
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => NextStep() switch
         {
             1 => throw new InvalidOperationException("the inventory is closed"),
             2 => throw new TaskCanceledException(),
             3 => new TaskCompletionSource<IReadOnlyList<string>>().Task,
             _ => Task.FromResult(addresses),
         };
+
+        /// <summary>On a busy computer, the first call can time out before it throws.</summary>
+        private int NextStep() =>
+            node.Log.Messages.Any(static line => line.Contains("the inventory is closed", StringComparison.Ordinal)) ? 1 + ++_calls : 1;
     }
 
     private sealed class Alternating(int failures) : INodeDiscovery

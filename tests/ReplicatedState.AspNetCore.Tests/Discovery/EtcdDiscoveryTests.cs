@@ -41,7 +41,13 @@ public sealed class EtcdDiscoveryTests : IDisposable
         await using ChildProcess etcd = await ServeMutualTlsAsync(authority);
         using EtcdDiscovery old = new(_options), successor = new(_options);
         _options.Ttl = TimeSpan.FromSeconds(2);
-        await old.RegisterAsync("n1", "old:1", default);
+        Exception? failure = null;
+        await Eventually.HoldsAsync(
+            "a registration before its short lease has expired",
+            async () => (failure = await Record.ExceptionAsync(() => old.RegisterAsync("n1", "old:1", default)))
+                ?.Message.Contains("lease not found", StringComparison.Ordinal) != true,
+            () => $"{failure}");
+        Assert.Null(failure);
         while ((await old.FindAsync(default)).Count > 0)
             await old.WaitForChangeAsync(default).WaitAsync(Eventually.Patience);
 

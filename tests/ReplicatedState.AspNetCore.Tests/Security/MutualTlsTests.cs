@@ -9,6 +9,7 @@ using ReplicatedState.AspNetCore.InProcess;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Integration;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Peers;
 
@@ -251,6 +252,8 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
             consensus.Transport.MaxConnections = 8;
         });
         string billing = _authority.Issue("billing.pem", ["billing"]);
+        int leader = -1;
+        await Eventually.HoldsAsync("a leader", () => Task.FromResult((leader = cluster.Leader) >= 0), static () => "");
         var clients = new List<ReplicatedStateClient>();
         try
         {
@@ -259,7 +262,7 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
                 while (clients.Count < 20)
                 {
                     ReplicatedStateClientOptions options =
-                        new() { Endpoints = { cluster.PeerAddress(cluster.Leader) }, Resilience = { MaxRetries = 0 } };
+                        new() { Endpoints = { cluster.PeerAddress(leader) }, Resilience = { MaxRetries = 0 } };
                     Present(options.Security, billing);
                     clients.Add(new ReplicatedStateClient(options));
                     await new LedgerClient(clients[^1].Machine("ledger")).CountAsync(ReadConsistency.Local);
@@ -267,7 +270,7 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
             });
 
             Assert.Contains("transport.max_connections", refusal.Message, StringComparison.Ordinal);
-            ILedgerClient ofFollower = cluster.ServiceOf<ILedgerClient>(cluster.Follower);
+            ILedgerClient ofFollower = cluster.ServiceOf<ILedgerClient>((leader + 1) % 3);
             Assert.EndsWith("hello", await ofFollower.WriteAsync("hello"), StringComparison.Ordinal);
         }
         finally
