@@ -111,8 +111,22 @@ internal static class ObjectRoots
         _ => false,
     };
 
-    private static bool IsPlace(SyntaxNode value) =>
-        value is IdentifierNameSyntax or MemberAccessExpressionSyntax or ElementAccessExpressionSyntax or PostfixUnaryExpressionSyntax;
+    /// <summary>Whether a selector can yield an existing object. A variable that a block returns counts as a new one.</summary>
+    private static bool IsPlace(SyntaxNode? value) => value switch
+    {
+        ParenthesizedExpressionSyntax inner => IsPlace(inner.Expression),
+        CastExpressionSyntax cast => IsPlace(cast.Expression),
+        PostfixUnaryExpressionSyntax notNull => IsPlace(notNull.Operand),
+        ConditionalAccessExpressionSyntax access => IsPlace(access.WhenNotNull),
+        ConditionalExpressionSyntax choice => IsPlace(choice.WhenTrue) || IsPlace(choice.WhenFalse),
+        BinaryExpressionSyntax { OperatorToken.Text: "??" } choice => IsPlace(choice.Left) || IsPlace(choice.Right),
+        BinaryExpressionSyntax { OperatorToken.Text: "as" } cast => IsPlace(cast.Left),
+        SwitchExpressionSyntax choice => choice.Arms.Any(static arm => IsPlace(arm.Expression)),
+        BlockSyntax block => block.DescendantNodes(static node => node is not AnonymousFunctionExpressionSyntax)
+            .Any(static node => node is ReturnStatementSyntax { Expression: not IdentifierNameSyntax } end && IsPlace(end.Expression)),
+        _ => value is IdentifierNameSyntax or MemberAccessExpressionSyntax or ElementAccessExpressionSyntax
+            or MemberBindingExpressionSyntax or ElementBindingExpressionSyntax,
+    };
 
     private static bool IsView(ISymbol member) => member.Name is "Values" or "Keys" or "Value" or "Key" && IsOfFramework(member);
 }

@@ -100,6 +100,26 @@ public sealed class RecentLanguageTests
     [InlineData("[Command] public void Do(string text) => _last = text.ReplaceLineEndings(\"\\n\");")]
     public Task Harmless_code_is_not(string members) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
 
+    [Theory]
+    [InlineData("job.Lease ?? throw new InvalidOperationException()", true)]
+    [InlineData("job.Lease ?? new Lease()", true)]
+    [InlineData("(Lease)(job?.Lease)!", true)]
+    [InlineData("(job.Lease as Lease)!", true)]
+    [InlineData("job.Id == 0 ? new Lease() : job.Lease!", true)]
+    [InlineData("job.Id switch { 0 => new Lease(), _ => job.Lease! }", true)]
+    [InlineData("{ return job.Lease!; }", true)]
+    [InlineData("job.Id == 0 ? new Lease() : new Lease { Holder = job.Id }", false)]
+    [InlineData("{ var lease = new Lease(); lease.Holder = job.Id; return lease; }", false)]
+    public Task A_copy_shares_its_elements_if_its_selector_can_yield_an_existing_object(string selector, bool shares)
+    {
+        string source = Head + Lists + "[State] private List<Lease> _held = []; "
+            + $"[Command] public void Do() {{ _held = {(shares ? "⟦_open.Chosen⟧" : "_open.Chosen")}; _held[0].Holder = 1; }} }} "
+            + $"static class More {{ extension(List<Job> jobs) {{ public List<Lease> Chosen => [.. jobs.Select(job => {selector})]; }} }}";
+        return shares
+            ? Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1020", source)
+            : Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), source);
+    }
+
     [Fact]
     public async Task The_line_ends_of_the_platform_in_a_text_are_a_warning()
     {
