@@ -25,20 +25,31 @@ internal static class HidingMembers
     {
         foreach (ISymbol slot in slots.OfType<ISymbol>())
         {
-            for (INamedTypeSymbol? derived = type;
-                derived is not null && !SymbolEqualityComparer.Default.Equals(derived, slot.ContainingType);
-                derived = derived.BaseType)
+            foreach (ISymbol member in Namesakes(type, slot, compilation))
             {
-                if (derived.GetMembers(slot.Name)
-                    .Where(member => compilation.IsSymbolAccessibleWithin(member, compilation.Assembly))
-                    .Select(static member => HasOwnValue(member) ? "ignored" : ComputesValue(member) ? "computed" : null)
-                    .FirstOrDefault() is { } kind)
+                if ((HasOwnValue(member) ? "ignored" : ComputesValue(member) ? "computed" : null) is { } kind)
                     return $"loses the member '{slot.Name}' of {slot.ContainingType.ToShortName()} at every call and restart, "
-                        + $"because the {kind} one of {derived.ToShortName()} hides it; rename the {kind} one";
+                        + $"because the {kind} one of {member.ContainingType.ToShortName()} hides it; rename the {kind} one";
             }
         }
 
         return null;
+    }
+
+    /// <summary>Whether the generated code reaches another member under the name of an encoded one.</summary>
+    public static bool IsHidden(INamedTypeSymbol type, ISymbol slot, Compilation compilation) =>
+        Namesakes(type, slot, compilation).Any(static member => !member.IsOverride);
+
+    private static IEnumerable<ISymbol> Namesakes(INamedTypeSymbol type, ISymbol slot, Compilation compilation)
+    {
+        for (INamedTypeSymbol? derived = type;
+            derived is not null && !SymbolEqualityComparer.Default.Equals(derived, slot.ContainingType);
+            derived = derived.BaseType)
+        {
+            if (derived.GetMembers(slot.Name).FirstOrDefault(member => compilation.IsSymbolAccessibleWithin(member, compilation.Assembly))
+                is { } namesake)
+                yield return namesake;
+        }
     }
 
     private static bool HasOwnValue(ISymbol member) => member is IFieldSymbol { IsStatic: false }

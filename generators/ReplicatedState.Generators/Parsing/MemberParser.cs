@@ -19,7 +19,7 @@ internal static class MemberParser
             return null;
         }
 
-        if (slot.IsObsoleteAsError(types.Scope))
+        if (slot.IsObsoleteAsError(types.Scope) && !HidingMembers.IsHidden(constructor.ContainingType, slot, types.Compilation))
         {
             reason = "is [Obsolete] as an error, so the generated code can't read it; make that a warning";
             return null;

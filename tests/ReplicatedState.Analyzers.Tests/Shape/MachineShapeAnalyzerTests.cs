@@ -94,6 +94,9 @@ public sealed class MachineShapeAnalyzerTests
     [InlineData(
         "[Command] public void Do(Order order) { } } public class Item { public virtual int Id { get; set; } } "
         + "public sealed class Order : Item { [Obsolete(\"Gone.\", true)] public override int Id { get; set; } }")]
+    [InlineData(
+        "[Command] public void Do(Order order) { } } public class Item { [Obsolete(\"Gone.\", true)] public int Id { get; set; } } "
+        + "public sealed class Order : Item { [IgnoreMember, Obsolete] public new int Id { get => base.Id; set => base.Id = value; } }")]
     public Task An_obsolete_member_that_the_compiler_only_warns_of_is_accepted(string rest) =>
         Diagnosis.IsSilentAsync(new MachineShapeAnalyzer(), Head + Command + rest);
 
