@@ -67,6 +67,25 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
         throw new TimeoutException($"{Name} has had no leader for two minutes.");
     }
 
+    /// <summary>Throws unless all nodes apply a new write. A stuck follower changes the leader's speed, and no call fails.</summary>
+    public async Task CheckFollowersAsync()
+    {
+        if (Name is "etcd" or "hashicorp")
+            return; // their clients here don't read the answers
+        string key = $"key-{Random.Shared.NextInt64(1_000_000_000, 2_000_000_000):D12}";
+        using (var leader = new UnaryNode(INode.Channel(FirstPort + await FindLeaderAsync(Step.All.First()))))
+            await leader.CallAsync(Operation.Writes, key, [1]);
+        for (int node = 0; node < Processes.Length; node++)
+        {
+            using var connection = new UnaryNode(INode.Channel(FirstPort + node));
+            for (var waited = Stopwatch.StartNew(); !await connection.HasAsync(key); await Task.Delay(200))
+            {
+                if (waited.Elapsed > TimeSpan.FromSeconds(30))
+                    throw new InvalidOperationException($"Node {node} of {Name} doesn't apply writes, so the figures would be wrong.");
+            }
+        }
+    }
+
     private IEnumerable<long> Read(Func<Process, long> figure) => Processes.Select((id, node) =>
     {
         try

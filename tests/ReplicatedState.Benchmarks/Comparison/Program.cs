@@ -35,6 +35,7 @@ foreach (Cluster cluster in clusters)
     await WarmUpAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(7));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
         await WarmUpAsync(cluster, step, TimeSpan.FromSeconds(2));
+    await cluster.CheckFollowersAsync();
 }
 
 for (int round = 1; round <= rounds; round++)
@@ -65,6 +66,7 @@ for (int round = 1; round <= rounds; round++)
             table.Add("one write ÷ floor", cluster, 1e6 / load.PerSecond / ((2 * tripUs) + syncUs), "F2");
     }
 
+    await CheckFollowersAsync();
     await MeasureRestAsync(TimeSpan.FromSeconds(10));
 }
 
@@ -90,9 +92,13 @@ if (Environment.GetEnvironmentVariable("PROFILE") is { Length: > 0 } profiled)
         foreach (Cluster cluster in clusters.Where(cluster => profiled.Split(' ').Contains(cluster.Name) && cluster.Serves(step)))
             Console.WriteLine(await Profile.MeasureAsync(cluster, step, args[3]));
     }
+
+    await CheckFollowersAsync();
 }
 
 return 0;
+
+Task CheckFollowersAsync() => Task.WhenAll(clusters.Select(cluster => cluster.CheckFollowersAsync()));
 
 // The just-in-time compiler shares the cores with the load, and needs a minute on a slow machine. So no fixed time is enough.
 static async Task WarmUpAsync(Cluster cluster, Step step, TimeSpan slice)

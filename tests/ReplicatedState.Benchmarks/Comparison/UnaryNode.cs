@@ -11,6 +11,8 @@ internal class UnaryNode(GrpcChannel channel) : INode
 
     public async Task<bool> IsLeaderAsync() => (await Client.InfoAsync(new InfoReq())).Leader;
 
+    public async Task<bool> HasAsync(string key) => (await Client.GetAsync(Get(0, key, Operation.Local))).Found;
+
     public virtual Task CallAsync(Operation operation, string key, byte[] value) => operation == Operation.Writes
         ? Client.PutAsync(Put(0, key, value)).ResponseAsync
         : Client.GetAsync(Get(0, key, operation)).ResponseAsync;

@@ -16,7 +16,7 @@ internal sealed class DotNextKv(RaftCluster cluster, ConcurrentDictionary<string
     {
         var machine = new Machine(Directory.CreateDirectory(Path.Combine(directory, "snapshots")));
         await machine.RestoreAsync();
-        var log = new WriteAheadLog(new() { Location = directory, ChunkSize = 4 << 20 }, machine);
+        var log = new WriteAheadLog(new() { Location = directory, ChunkSize = 4 << 20 }, new TrailingSnapshots(machine));
         await log.InitializeAsync();
         var options = new RaftCluster.TcpConfiguration(new IPEndPoint(IPAddress.Loopback, ports[index]))
         {
