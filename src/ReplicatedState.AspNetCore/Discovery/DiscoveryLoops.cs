@@ -17,6 +17,7 @@ internal sealed partial class DiscoveryLoops(
     private const int AddressesMax = 256;
 
     private const string Registration = "registration";
+    private const string LookUp = "look-up";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelayMax = TimeSpan.FromSeconds(10);
@@ -26,7 +27,47 @@ internal sealed partial class DiscoveryLoops(
     private readonly ProviderCalls _lookUps = new();
     private volatile string[] _ignored = [];
 
-    public async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
+    /// <summary>Returns when it is stopped, and never throws.</summary>
+    public Task RunAsync(string nodeId, string address, CancellationToken stop) => Task.WhenAll(
+        RestartAfterFailuresAsync(Registration, () => KeepRegisteredAsync(nodeId, address, stop), stop),
+        RestartAfterFailuresAsync(LookUp, () => KeepListingAsync(stop), stop));
+
+    public async Task DeregisterAsync(string nodeId, TimeSpan timeout)
+    {
+        using var limit = new CancellationTokenSource(timeout, time);
+        try
+        {
+            await _registrations.RunAsync(token => provider.DeregisterAsync(nodeId, token), limit.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure)
+        {
+            Failed("deregistration", failure);
+        }
+    }
+
+    /// <summary>A loop can also fail between the calls of the provider, for example in a full heap. So can the report of that.</summary>
+    private async Task RestartAfterFailuresAsync(string call, Func<Task> loop, CancellationToken stop)
+    {
+        for (Exception? failure = null; !stop.IsCancellationRequested;)
+        {
+            try
+            {
+                if (failure is not null)
+                {
+                    await Task.Delay(UrgentInterval, time, stop).ConfigureAwait(false);
+                    Failed(call, failure);
+                }
+
+                await loop().ConfigureAwait(false);
+            }
+            catch (Exception error)
+            {
+                failure = error;
+            }
+        }
+    }
+
+    private async Task KeepRegisteredAsync(string nodeId, string address, CancellationToken stop)
     {
         ResiliencePipeline retries = Retries(failure => Failed(Registration, failure), stop);
         while (true)
@@ -39,14 +80,14 @@ internal sealed partial class DiscoveryLoops(
         Task RegisterAsync(CancellationToken limit) => provider.RegisterAsync(nodeId, address, limit);
     }
 
-    public async Task KeepListingAsync(CancellationToken stop)
+    private async Task KeepListingAsync(CancellationToken stop)
     {
-        ResiliencePipeline retries = Retries(failure => book.Fail($"{Failed("look-up", failure)} (looking up {Source})"), stop);
+        ResiliencePipeline retries = Retries(failure => book.Fail($"{Failed(LookUp, failure)} (looking up {Source})"), stop);
         for (bool isFirst = true; ; isFirst = false)
         {
             if (book.Replace(await retries.ExecuteAsync(FindAsync, stop).ConfigureAwait(false)) || isFirst)
                 LogListed(options.Type, book.Listed, Source);
-            Succeeded("look-up");
+            Succeeded(LookUp);
             using var due = new CancellationTokenSource(options.RefreshInterval, time);
             using CancellationTokenRegistration stopping = stop.Register(due.Cancel);
             if (!options.EnableWatch || !await TryWatchAsync(due.Token).ConfigureAwait(false))
@@ -57,19 +98,6 @@ internal sealed partial class DiscoveryLoops(
             }
 
             await Task.Delay(Pause, time, stop).ConfigureAwait(false); // a watch may return at once, again and again
-        }
-    }
-
-    public async Task DeregisterAsync(string nodeId, TimeSpan timeout)
-    {
-        using var limit = new CancellationTokenSource(timeout, time);
-        try
-        {
-            await _registrations.RunAsync(token => provider.DeregisterAsync(nodeId, token), limit.Token).ConfigureAwait(false);
-        }
-        catch (Exception failure)
-        {
-            Failed("deregistration", failure);
         }
     }
 
@@ -165,7 +193,20 @@ internal sealed partial class DiscoveryLoops(
     }
 
     /// <summary>The text that the compiler makes for a record lists its members, and one may be a secret.</summary>
-    private string Source => provider.ToString()?.Split(" { ")[0] ?? provider.GetType().Name;
+    private string Source
+    {
+        get
+        {
+            try
+            {
+                return provider.ToString()?.Split(" { ")[0] ?? provider.GetType().Name;
+            }
+            catch (Exception)
+            {
+                return provider.GetType().Name; // the text may need what only a successful call sets
+            }
+        }
+    }
 
     [LoggerMessage(300, LogLevel.Information, "Discovery ({Provider}) lists [{Addresses}] in {Source}.")]
     private partial void LogListed(string provider, IReadOnlyList<string> addresses, string source);

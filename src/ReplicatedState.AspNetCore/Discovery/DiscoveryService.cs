@@ -47,8 +47,7 @@ internal sealed partial class DiscoveryService(
         };
         using var owned = builtIn as IDisposable;
         var loops = new DiscoveryLoops(builtIn ?? custom!, node.RunningParts.Addresses, _options, TimeProvider.System, logger);
-        await Task.WhenAll(loops.KeepRegisteredAsync(configuration.NodeName, address, stoppingToken), loops.KeepListingAsync(stoppingToken))
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // they end only by cancellation
+        await loops.RunAsync(configuration.NodeName, address, stoppingToken).ConfigureAwait(false);
         await loops.DeregisterAsync(configuration.NodeName, DeregisterTimeout).ConfigureAwait(false);
     }
 

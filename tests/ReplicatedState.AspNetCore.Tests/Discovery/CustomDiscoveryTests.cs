@@ -80,6 +80,27 @@ public sealed class CustomDiscoveryTests
     }
 
     [SkippableFact]
+    public async Task A_provider_whose_text_throws_is_named_by_its_type()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        trio.Nodes[0].Discovery = new Nameless();
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync("lists [] in Nameless.");
+    }
+
+    [SkippableFact]
+    public async Task Registration_and_look_up_go_on_after_the_report_of_a_failure_ran_out_of_memory()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        trio.Nodes[0].Discovery = new Unreportable(trio.Nodes[0]);
+        await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
+
+        await trio.LogsAsync("the registration works again");
+        await trio.LogsAsync("the look-up works again");
+    }
+
+    [SkippableFact]
     public async Task Discovery_runs_while_an_earlier_service_waits_for_a_command_at_its_start()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("expected_nodes", "1"));
@@ -107,6 +128,30 @@ public sealed class CustomDiscoveryTests
     private sealed record Registry(string Token) : INodeDiscovery
     {
         public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+    }
+
+    private sealed class Nameless : INodeDiscovery
+    {
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
+        public override string ToString() => throw new InvalidOperationException("not connected");
+    }
+
+    private sealed class Unreportable(ObservedNode node) : INodeDiscovery
+    {
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => FailUntilReported("look-up");
+
+        public Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken) => FailUntilReported("registration");
+
+        private Task<IReadOnlyList<string>> FailUntilReported(string call) =>
+            node.Log.Messages.Any(line => line.Contains($"the {call} failed: the heap is full", StringComparison.Ordinal))
+                ? Task.FromResult<IReadOnlyList<string>>([])
+                : throw new UnreadableException();
+
+        private sealed class UnreadableException : Exception
+        {
+            public override string Message => throw new InsufficientMemoryException("the heap is full");
+        }
     }
 
     private sealed class Mistyped : INodeDiscovery
