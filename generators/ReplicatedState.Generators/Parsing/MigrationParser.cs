@@ -35,6 +35,8 @@ internal static class MigrationParser
     {
         if (method.IsStatic || method.IsGenericMethod || method.IsAbstract || method.MethodKind != MethodKind.Ordinary)
             return "it is not an ordinary instance method";
+        if (method.IsObsoleteAsError(method.ContainingType))
+            return "it is [Obsolete] as an error, so the generated code can't call it";
         if (!method.ReturnsVoid || method.IsAsync)
             return "it must return void and must not be async";
         if (method.HasAttribute(KnownNames.CommandAttribute) || method.HasAttribute(KnownNames.QueryAttribute))

@@ -56,7 +56,10 @@ internal static class StateParser
         foreach ((ISymbol member, AttributeData attribute, string name, uint key) in declared)
         {
             ITypeSymbol type = member is IFieldSymbol field ? field.Type : ((IPropertySymbol)member).Type;
-            if (types.Use(type, member.FirstLocation(), $"The state member '{member.Name}'", defects) is not { } use)
+            string what = $"The state member '{member.Name}'";
+            if (ReachFlaw(member) is { } flaw)
+                defects.Add(DefectKind.UnserializableType, member.FirstLocation(), what, "it", flaw);
+            if (types.Use(type, member.FirstLocation(), what, defects) is not { } use)
                 continue;
             if (RestoreOf(member, use, types) is { } restore)
                 state.Add(new StateMemberModel(
@@ -112,6 +115,16 @@ internal static class StateParser
 
         return retired.Values.ToEquatableArray();
     }
+
+    /// <summary>Why the generated code can't name a member.</summary>
+    private static string? ReachFlaw(ISymbol member) => member switch
+    {
+        IPropertySymbol { IsIndexer: true } => "is an indexer; put [State] on the member that it uses",
+        IPropertySymbol { ExplicitInterfaceImplementations.Length: > 0 } =>
+            "implements an interface explicitly; let it use an ordinary member with [State]",
+        _ when member.IsObsoleteAsError(member.ContainingType) => "is [Obsolete] as an error; make that a warning",
+        _ => null,
+    };
 
     /// <summary>These are no errors, because released machines with them have to keep compiling.</summary>
     private static void WarnOfUndeclaredFields(INamedTypeSymbol machine, DefectList defects)

@@ -48,7 +48,10 @@ internal static class SymbolExtensions
     /// <remarks>The compiler only warns if the attribute has no message, and ignores it on an override.</remarks>
     public static bool IsObsoleteAsError(this ISymbol member, ISymbol scope) =>
         member.FindAttribute(KnownNames.Obsolete)?.ConstructorArguments is { Length: 2 } arguments
-        && arguments[0].Value is string && arguments[1].Value is true && !member.IsOverride && !scope.HasAttribute(KnownNames.Obsolete);
+        && arguments[0].Value is string && arguments[1].Value is true && !member.IsOverride && !IsObsoleteScope(scope);
+
+    private static bool IsObsoleteScope(ISymbol? scope) =>
+        scope is not null && (scope.HasAttribute(KnownNames.Obsolete) || IsObsoleteScope(scope.ContainingType));
 
     /// <summary>The declarations with the code of a method. A partial one has none in the part that its type lists.</summary>
     /// <remarks>Not for what decides an encoding: released programs were compiled as if a partial constructor were empty.</remarks>

@@ -325,6 +325,9 @@ public sealed class MachineShapeAnalyzerTests
     [InlineData("[⟦Migrate(1, 3)⟧] private void Do() { } }", "it leads from 1 to 3; write a separate migration for each version")]
     [InlineData("[⟦Migrate(3, 4)⟧] private void Do() { } }", "it leads from 3 to 4, and the machine has the versions 1 to 3")]
     [InlineData("[⟦Migrate(1, 2)⟧] private static void Do() { } }", "it is not an ordinary instance method")]
+    [InlineData(
+        "[⟦Migrate(1, 2)⟧, Obsolete(\"Gone.\", true)] private void Do() { } }",
+        "it is [Obsolete] as an error, so the generated code can't call it")]
     [InlineData("[⟦Migrate(1, 2)⟧] private int Do() => 1; }", "it must return void and must not be async")]
     [InlineData("[⟦Migrate(1, 2)⟧] private void Do(int a) { } }", "its only parameter can be a CommandContext")]
     [InlineData("[⟦Migrate(1, 2)⟧, Command] public void Do() { } }", "it is also a command or query")]
@@ -402,6 +405,18 @@ public sealed class MachineShapeAnalyzerTests
         "RSM0014",
         "'Set' is overloaded; set Name in the [Command] or [Query] attribute of this overload",
         Head + Command + "[Command] public void ⟦Set⟧(string a) { } [Command(Name = \"SetBoth\")] public void Set(int a, int b) { } }");
+
+    [Theory]
+    [InlineData("[State, Obsolete(\"Gone.\", true)] private int ⟦_b⟧; }", "_b", "is [Obsolete] as an error; make that a warning")]
+    [InlineData(
+        "[State] private int ⟦this⟧[int i] { get => i; set { } } }", "this[]", "is an indexer; put [State] on the member that it uses")]
+    [InlineData(
+        "[State] int IStock.⟦Count⟧ { get; set; } } "
+        + "public partial class Shop : IStock; public interface IStock { int Count { get; set; } }",
+        "IStock.Count",
+        "implements an interface explicitly; let it use an ordinary member with [State]")]
+    public Task RSM0010_the_generated_code_can_name_a_state_member(string member, string name, string why) =>
+        ReportsAsync("RSM0010", $"The state member '{name}' can't be encoded: it {why}", Head + Command + member);
 
     [Fact]
     public Task RSM0015_read_only_state_is_a_collection_that_can_be_refilled() => ReportsAsync(
