@@ -81,7 +81,7 @@ internal sealed class IndirectWrites(SourceValues source)
         } call => [UnorderedSources.Source(call)],
         IInvocationOperation { TargetMethod: { Name: "Reverse" or "Sort", ContainingType.Name: "MemoryExtensions" } } call =>
             [Body.Unwrap(UnorderedSources.Source(call))], // an array that is converted to a span
-        IInvocationOperation call => InputsChangedBy(call.TargetMethod.OriginalDefinition)
+        IInvocationOperation call => InputsChangedBy(ExtensionBlocks.Callee(call))
             .Select(input => Passed(call, input))
             .Where(static passed => Body.Unwrap(passed)?.Type?.IsReferenceType == true),
         _ => [],
@@ -102,8 +102,8 @@ internal sealed class IndirectWrites(SourceValues source)
     private static IOperation? Passed(IInvocationOperation call, ISymbol input) =>
         input is IParameterSymbol && !ExtensionBlocks.Declare(input)
             ? call.Arguments
-                .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(argument.Parameter?.OriginalDefinition, input))?.Value
-            : call.Instance;
+                .FirstOrDefault(argument => SymbolEqualityComparer.Default.Equals(ExtensionBlocks.ParameterOf(argument), input))?.Value
+            : ExtensionBlocks.Receiver(call);
 
     /// <summary>The state member or parameter that holds an object, or the type for <c>this</c>; null if unknown.</summary>
     private ISymbol? RootOf(IOperation? operation, Body body, bool isElement, int depth)

@@ -20,15 +20,18 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
         var queue = new Queue<ISymbol>();
         ISymbol[] declared = [.. roots];
 
-        // What only a partial root reaches is a warning, because released programs with it have to keep compiling.
-        IEnumerable<ISymbol> parts =
-            declared.OfType<IMethodSymbol>().Select(static root => root.PartialImplementationPart).OfType<ISymbol>();
-        return [.. Search(declared, isCertain: true), .. Search(parts, isCertain: false)];
+        // What only a partial root, or the static form of an extension member, reaches is a warning, because released programs with it
+        // have to keep compiling.
+        List<(ISymbol Symbol, ISymbol? From)> uncertain = [.. declared.OfType<IMethodSymbol>()
+            .Select(static root => root.PartialImplementationPart).OfType<ISymbol>().Select(AsRoot)];
+        return [.. Search(declared.Select(AsRoot), isCertain: true), .. Search(uncertain, isCertain: false)];
 
-        IEnumerable<Reached> Search(IEnumerable<ISymbol> first, bool isCertain)
+        static (ISymbol, ISymbol?) AsRoot(ISymbol root) => (root, null);
+
+        IEnumerable<Reached> Search(IEnumerable<(ISymbol Symbol, ISymbol? From)> first, bool isCertain)
         {
-            foreach (ISymbol root in first)
-                Visit(root, null);
+            foreach ((ISymbol symbol, ISymbol? from) in first)
+                Visit(symbol, from);
             while (queue.Count > 0)
             {
                 ISymbol symbol = queue.Dequeue();
@@ -37,6 +40,13 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
                     yield return new Reached(symbol, facts, cameFrom, isCertain);
                     foreach (ISymbol call in facts.Calls)
                         Visit(call, symbol);
+                }
+                else if (ExtensionBlocks.MemberBehind(symbol) is { } member)
+                {
+                    if (isCertain)
+                        uncertain.Add((member, cameFrom[symbol]));
+                    else
+                        Visit(member, cameFrom[symbol]);
                 }
 
                 foreach (ISymbol implied in Implied(symbol))

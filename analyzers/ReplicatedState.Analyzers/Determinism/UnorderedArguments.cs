@@ -12,13 +12,14 @@ internal static class UnorderedArguments
 
     public static void Inspect(IInvocationOperation call, Body body, BodyFacts facts)
     {
-        IMethodSymbol method = call.TargetMethod.OriginalDefinition;
-        InspectReceiver(call.Instance, method, body, facts);
+        IMethodSymbol method = ExtensionBlocks.Callee(call);
+        InspectReceiver(ExtensionBlocks.Receiver(call), method, body, facts);
         foreach (IArgumentOperation argument in call.Arguments)
         {
-            if (body.Source is not { } source || argument.Parameter is not { } parameter || !IsFollowed(argument.Value, method, body))
+            if (body.Source is not { } source || !IsFollowed(argument.Value, method, body)
+                || ExtensionBlocks.ParameterOf(argument) is not { } parameter)
                 continue;
-            (IParameterSymbol, int) passed = (parameter.OriginalDefinition, body.CallDepth + 1);
+            (IParameterSymbol, int) passed = (parameter, body.CallDepth + 1);
             if (source.OrderUses.GetOrAdd(passed, key => UseOf(method, key.Parameter, key.Depth, source)) is { } use)
                 UnorderedEnumeration.Report(argument.Value.Syntax, $"in '{method.Name}', {use}", facts);
         }
