@@ -9,6 +9,7 @@ namespace ReplicatedState.Benchmarks.Comparison;
 internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
 {
     private const int PeerPortOffset = 5;
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The CPU time of all nodes so far.</summary>
     public TimeSpan Cpu => TimeSpan.FromTicks(Read(process => process.TotalProcessorTime.Ticks).Sum());
@@ -54,7 +55,7 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
                 try
                 {
                     using INode connection = Connect(node, step with { Protocol = Protocol.Unary });
-                    if (await connection.IsLeaderAsync().WaitAsync(TimeSpan.FromSeconds(5)))
+                    if (await connection.IsLeaderAsync().WaitAsync(CallTimeout))
                         return node;
                 }
                 catch (Exception e) when (e is RpcException or SocketException or TimeoutException)
@@ -73,16 +74,30 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
         if (Name is "etcd" or "hashicorp")
             return; // their clients here don't read the answers
         string key = $"key-{Random.Shared.NextInt64(1_000_000_000, 2_000_000_000):D12}";
-        using (var leader = new UnaryNode(INode.Channel(FirstPort + await FindLeaderAsync(Step.All.First()))))
-            await leader.CallAsync(Operation.Writes, key, [1]);
-        for (int node = 0; node < Processes.Length; node++)
+        int leader = await FindLeaderAsync(Step.All.First());
+        for (int turn = 0; turn < Processes.Length; turn++)
         {
+            int node = (leader + turn) % Processes.Length;
             using var connection = new UnaryNode(INode.Channel(FirstPort + node));
-            for (var waited = Stopwatch.StartNew(); !await connection.HasAsync(key); await Task.Delay(200))
+            for (var waited = Stopwatch.StartNew(); !await AppliesAsync(connection, key, writes: node == leader); await Task.Delay(200))
             {
                 if (waited.Elapsed > TimeSpan.FromSeconds(30))
                     throw new InvalidOperationException($"Node {node} of {Name} doesn't apply writes, so the figures would be wrong.");
             }
+        }
+    }
+
+    private static async Task<bool> AppliesAsync(UnaryNode node, string key, bool writes)
+    {
+        try
+        {
+            if (writes)
+                await node.CallAsync(Operation.Writes, key, [1]).WaitAsync(CallTimeout);
+            return await node.HasAsync(key).WaitAsync(CallTimeout);
+        }
+        catch (Exception e) when (e is RpcException or TimeoutException)
+        {
+            return false; // for example, the first write of an expired session
         }
     }
 
