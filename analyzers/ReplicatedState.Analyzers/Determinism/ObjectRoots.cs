@@ -116,13 +116,14 @@ internal static class ObjectRoots
     {
         ParenthesizedExpressionSyntax inner => IsPlace(inner.Expression),
         CastExpressionSyntax cast => IsPlace(cast.Expression),
-        PostfixUnaryExpressionSyntax notNull => IsPlace(notNull.Operand),
+        PostfixUnaryExpressionSyntax => true, // a call that may return null is mostly a search
         ConditionalAccessExpressionSyntax access => IsPlace(access.WhenNotNull),
         ConditionalExpressionSyntax choice => IsPlace(choice.WhenTrue) || IsPlace(choice.WhenFalse),
         BinaryExpressionSyntax { OperatorToken.Text: "??" } choice => IsPlace(choice.Left) || IsPlace(choice.Right),
         BinaryExpressionSyntax { OperatorToken.Text: "as" } cast => IsPlace(cast.Left),
         SwitchExpressionSyntax choice => choice.Arms.Any(static arm => IsPlace(arm.Expression)),
-        BlockSyntax block => block.DescendantNodes(static node => node is not AnonymousFunctionExpressionSyntax)
+        BlockSyntax block => block
+            .DescendantNodes(static node => node is not (AnonymousFunctionExpressionSyntax or LocalFunctionStatementSyntax))
             .Any(static node => node is ReturnStatementSyntax { Expression: not IdentifierNameSyntax } end && IsPlace(end.Expression)),
         _ => value is IdentifierNameSyntax or MemberAccessExpressionSyntax or ElementAccessExpressionSyntax
             or MemberBindingExpressionSyntax or ElementBindingExpressionSyntax,

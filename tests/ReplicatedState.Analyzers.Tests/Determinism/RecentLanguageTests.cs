@@ -108,6 +108,8 @@ public sealed class RecentLanguageTests
     [InlineData("job.Id == 0 ? new Lease() : job.Lease!", true)]
     [InlineData("job.Id switch { 0 => new Lease(), _ => job.Lease! }", true)]
     [InlineData("{ return job.Lease!; }", true)]
+    [InlineData("new[] { job.Lease }.FirstOrDefault()!", true)]
+    [InlineData("{ int Id() { return job.Id; } return new Lease { Holder = Id() }; }", false)]
     [InlineData("job.Id == 0 ? new Lease() : new Lease { Holder = job.Id }", false)]
     [InlineData("{ var lease = new Lease(); lease.Holder = job.Id; return lease; }", false)]
     public Task A_copy_shares_its_elements_if_its_selector_can_yield_an_existing_object(string selector, bool shares)
