@@ -149,6 +149,7 @@ internal sealed class GroupParts
             Compaction,
             Trust,
             waiters,
+            services.Store,
             services.SnapshotFiles,
             services.Snapshots,
             Storage);

@@ -8,8 +8,8 @@ using ReplicatedState.Runtime.SystemGroup;
 namespace ReplicatedState.Runtime.Recovery;
 
 /// <summary>
-/// Rebuilds the cluster's records from the log of a node that isn't running: from the snapshot of the system group and every entry after
-/// it, committed or not.
+/// Rebuilds the cluster's records outside of a running group: from the snapshot of the system group and every entry after it, committed or
+/// not. A log that reaches back to its first entry needs no snapshot.
 /// </summary>
 internal sealed class ClusterRecords : IApplyObserver
 {
@@ -25,18 +25,49 @@ internal sealed class ClusterRecords : IApplyObserver
     public static SystemState At(ILogStore store, SnapshotStore snapshots, ulong last)
     {
         StoredGroup stored = store.Load(GroupId.System);
-        using InvariantCultureScope culture = InvariantCultureScope.Enter();
         GroupMachine group = NewReplica();
-        if (stored.Snapshot.Index > 0)
+        if (stored.Snapshot.Index > 0 && FindSnapshot(stored, snapshots) is { } file)
         {
-            StoredSnapshot file = snapshots.Find(GroupId.System, stored.Snapshot.Position)
-                ?? throw new StorageFailedException(
-                    $"The snapshot of the system group at {stored.Snapshot.Position} is missing. "
-                    + "Put the file back, recover another node's directory, or restore a backup.");
+            using InvariantCultureScope culture = InvariantCultureScope.Enter();
             using SnapshotContent content = snapshots.OpenContent(file);
             group.ReadSnapshot(content.Bytes);
         }
 
+        Apply(store, group, last);
+        return ((SystemMachine)group.Machine).State;
+    }
+
+    /// <summary>Computes the content of the snapshot at an index from a log that reaches back to its first entry.</summary>
+    /// <exception cref="StorageFailedException">The records can't be rebuilt; the message says why.</exception>
+    public static ReadOnlySequence<byte> SnapshotAt(ILogStore store, ulong index)
+    {
+        GroupMachine group = NewReplica();
+        Apply(store, group, index);
+        var content = new ArrayBufferWriter<byte>();
+        group.WriteSnapshot(content);
+        return new ReadOnlySequence<byte>(content.WrittenMemory);
+    }
+
+    /// <summary>Returns null if the file is lost, and the log can replace it.</summary>
+    private static StoredSnapshot? FindSnapshot(StoredGroup stored, SnapshotStore snapshots)
+    {
+        bool hasWholeLog = stored.Base.Index == 0;
+        try
+        {
+            StoredSnapshot? file = snapshots.Find(GroupId.System, stored.Snapshot.Position);
+            return file is not null || hasWholeLog ? file : throw new StorageFailedException(
+                $"The snapshot of the system group at {stored.Snapshot.Position} is missing. "
+                + "Put the file back, recover another node's directory, or restore a backup.");
+        }
+        catch (InvalidSnapshotException) when (hasWholeLog)
+        {
+            return null;
+        }
+    }
+
+    private static void Apply(ILogStore store, GroupMachine group, ulong last)
+    {
+        using InvariantCultureScope culture = InvariantCultureScope.Enter();
         var window = new Entry[WindowEntries];
         while (group.AppliedIndex < last)
         {
@@ -48,8 +79,6 @@ internal sealed class ClusterRecords : IApplyObserver
                     throw new StorageFailedException($"The cluster's records can't be rebuilt: {group.HaltReason}");
             }
         }
-
-        return ((SystemMachine)group.Machine).State;
     }
 
     void IApplyObserver.OnApplied(ulong index, ulong term, in NodeReply reply)

@@ -28,6 +28,7 @@ internal sealed class SnapshotInstallation(
     LogCompaction compaction,
     ReplicaTrust trust,
     ProposalWaiters waiters,
+    ILogStore logStore,
     SnapshotStore store,
     SnapshotWorker files,
     GroupStorage storage)
@@ -166,8 +167,8 @@ internal sealed class SnapshotInstallation(
     {
         _install = install;
         apply.IsSuspended = true;
-        bool hasWholeLog = install.From.IsNone && log.Base.Index == 0;
-        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, hasWholeLog)
+        ILogStore? wholeLog = install.From.IsNone && log.Base.Index == 0 ? logStore : null;
+        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, wholeLog)
         {
             Guard = machine.IsFilled && group.Id != GroupId.System ? node.Heap : null,
         });
@@ -179,7 +180,7 @@ internal sealed class SnapshotInstallation(
         install.Restored = null;
         machine.Drop();
         node.Log.DropsOldState(group.Id, group.Name, install.Meta.Index);
-        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, hasWholeLog: false)
+        loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, wholeLog: null)
         {
             Collector = node.Heap,
         });

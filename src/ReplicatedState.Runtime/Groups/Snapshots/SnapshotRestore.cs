@@ -1,6 +1,7 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
+using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -11,11 +12,11 @@ namespace ReplicatedState.Runtime.Groups;
 /// <param name="machines">Makes machines of the group; null if this binary lacks the machine.</param>
 /// <param name="meta">Which snapshot.</param>
 /// <param name="received">Its file, if it was just received and checked; null if it is on the disk from an earlier run.</param>
-/// <param name="hasWholeLog">
-/// Whether the log reaches back to the first entry, so that the state can be rebuilt without the snapshot.
+/// <param name="wholeLog">
+/// The store, if the log reaches back to the first entry, so that the state can be rebuilt without the snapshot.
 /// </param>
 internal sealed class SnapshotRestore(
-    SnapshotStore files, GroupId group, MachineSource? machines, SnapshotMeta meta, StoredSnapshot? received, bool hasWholeLog)
+    SnapshotStore files, GroupId group, MachineSource? machines, SnapshotMeta meta, StoredSnapshot? received, ILogStore? wholeLog)
     : MachineTask
 {
     /// <summary>Set while the old state is still in the heap: ends the attempt before the heap is full.</summary>
@@ -32,7 +33,7 @@ internal sealed class SnapshotRestore(
 
     /// <summary>
     /// The machine at the snapshot's index. If the snapshot can't be read and the whole log can be replayed, a new machine before the first
-    /// entry. Null if the binary lacks the machine, or there is no state.
+    /// entry, except in the system group. Null if the binary lacks the machine, or there is no state.
     /// </summary>
     public GroupMachine? Machine { get; private set; }
 
@@ -43,8 +44,9 @@ internal sealed class SnapshotRestore(
     public bool IsDamaged { get; private set; }
 
     /// <inheritdoc/>
-    /// <exception cref="StorageFailedException">The system group's snapshot is missing.</exception>
-    /// <exception cref="InvalidSnapshotException">The system group's snapshot is damaged: without it the node knows no members.</exception>
+    /// <remarks>If the system group's snapshot is lost and its log was compacted, the node knows no members, so this throws.</remarks>
+    /// <exception cref="StorageFailedException">That snapshot is missing.</exception>
+    /// <exception cref="InvalidSnapshotException">That snapshot is damaged.</exception>
     public override void Run()
     {
         Collector?.Collect();
@@ -64,8 +66,15 @@ internal sealed class SnapshotRestore(
         catch (InvalidSnapshotException unreadable) when (group != GroupId.System)
         {
             Flaw = unreadable.Message;
-            if (hasWholeLog && machines is { CanReplayWholeLog: true })
+            if (wholeLog is not null && machines is { CanReplayWholeLog: true })
                 Machine = machines.New();
+        }
+        catch (InvalidSnapshotException lost) when (IsDamaged && wholeLog is not null)
+        {
+            // Replayed here and not by the group, so that the node never acts on records that are older than the snapshot.
+            Flaw = lost.Message;
+            Machine = machines!.New();
+            Machine.ReadSnapshot(ClusterRecords.SnapshotAt(wholeLog, meta.Index));
         }
     }
 
@@ -75,7 +84,7 @@ internal sealed class SnapshotRestore(
         // No call waits for the restore, and the file stays.
     }
 
-    private Exception Missing() => group == GroupId.System
+    private Exception Missing() => group == GroupId.System && wholeLog is null
         ? new StorageFailedException(
             $"The snapshot of group {group} at {meta.Position} is missing. Put the file back. {Advice.ReplaceNode}")
         : new InvalidSnapshotException($"The file of the snapshot at {meta.Position} is missing");
