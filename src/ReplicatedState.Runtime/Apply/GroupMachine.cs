@@ -164,15 +164,28 @@ public sealed partial class GroupMachine
             _history.BeginTerm(entry.LogTimeMs, InEffect.Level);
         _history.Advance(entry.LogTimeMs);
         AppliedCommand = null;
-        if (!TryFireTimers(entry) || !TryExecute(entry, out ReplicatedReply reply, out uint commandId, out string? localMessage))
+        scoped ReplicatedReply reply;
+        uint commandId;
+        string? localMessage;
+        try
         {
-            // The effects of timers before the entry belong to the entry. A halted replica continues to report its hash, which has to be
-            // that of the last entry that it applied.
-            _hash.Value = hashBefore;
-            return false;
+            if (!TryFireTimers(entry) || !TryExecute(entry, out reply, out commandId, out localMessage))
+                return false;
+            AppliedIndex = entry.Index;
+        }
+        finally
+        {
+            if (AppliedIndex != entry.Index)
+            {
+                // The effects of timers before the entry belong to the entry. A halted replica continues to report its hash, which has to
+                // be that of the last entry that it applied.
+                _hash.Value = hashBefore;
+
+                // In a full heap even the halt can throw. The node then stops, but a query could see the half-changed state first.
+                HaltReason ??= "The machine stopped within an entry; restart the node.";
+            }
         }
 
-        AppliedIndex = entry.Index;
         AppliedTerm = entry.Term;
         LogTimeMs = entry.LogTimeMs;
         _hash.Append(entry, commandId, reply);

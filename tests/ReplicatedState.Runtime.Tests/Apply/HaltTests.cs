@@ -24,6 +24,20 @@ public sealed class HaltTests
     }
 
     [Fact]
+    public void An_exception_that_escapes_an_entry_keeps_queries_from_the_state()
+    {
+        _replica.CallOnce(Tally.Add("a", 1));
+        UInt128 hash = _replica.Machine.ApplyHash;
+        _replica.LacksMemory = true;
+
+        Assert.Throws<InsufficientMemoryException>(() => _replica.CallOnce(Tally.Throw("ordinary")));
+
+        var query = new ReadOnlySequence<byte>(Tally.TotalOf("a"));
+        Assert.Equal(ReplyStatus.MachineHalted, _replica.Machine.Query(query, new ArrayBufferWriter<byte>(), out _, out _));
+        Assert.Equal((1UL, hash), (_replica.Machine.AppliedIndex, _replica.Machine.ApplyHash));
+    }
+
+    [Fact]
     public void A_committed_unknown_command_halts_the_machine()
     {
         _replica.CallOnce(Tally.Add("a", 1));

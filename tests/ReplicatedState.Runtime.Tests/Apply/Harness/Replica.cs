@@ -45,6 +45,9 @@ internal sealed class Replica : IApplyObserver
 
     public List<Entry> Log { get; } = [];
 
+    /// <summary>Whether the report of a failed command throws.</summary>
+    public bool LacksMemory { get; set; }
+
     public ulong Term { get; set; } = 1;
 
     /// <summary>The log time of the next entry.</summary>
@@ -131,7 +134,8 @@ internal sealed class Replica : IApplyObserver
     void IApplyObserver.OnTimerFired(ulong index, TimerId timer, in NodeReply reply) =>
         Fired.Add((timer.Value, new Answer(index, reply.Term, reply.Status, Convert.ToHexString(reply.Body), reply.Code, reply.Message)));
 
-    void IApplyObserver.OnCommandFailed(ulong index, Exception exception) => Failures.Add(exception);
+    void IApplyObserver.OnCommandFailed(ulong index, Exception exception) =>
+        Failures.Add(LacksMemory ? throw new InsufficientMemoryException() : exception);
 
     void IApplyObserver.OnHalted(ulong index, string reason, Exception? cause) => Halts.Add(reason);
 }
