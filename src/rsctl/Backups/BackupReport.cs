@@ -43,6 +43,7 @@ internal static class BackupReport
         ["size"] = size,
         ["cluster_id"] = backup.Label,
         ["cluster"] = backup.Cluster.ToString(),
+        ["epoch"] = backup.Epoch,
         ["node_id"] = backup.Node,
         ["saved_at"] = TimeOf(backup.SavedAtMs),
         ["key_id"] = backup.KeyId,

@@ -71,7 +71,9 @@ public sealed class RsctlBackupTests : IAsyncLifetime
         await RunAsync("backup", "prune", Folder, "--older-than", "30d", "--yes").SucceedsAsync();
         Assert.Equal(2, Directory.GetFiles(Folder).Length);
         await RunAsync("backup", "prune", Folder, "--keep", "1", "--yes").SucceedsAsync();
-        Assert.Equal([newest], (await RunAsync("backup", "list", Folder, "-o", "json").JsonAsync()).Each("file"));
+        JsonNode listed = await RunAsync("backup", "list", Folder, "-o", "json").JsonAsync();
+        Assert.Equal([newest], listed.Each("file"));
+        Assert.Equal(["0"], listed.Each("epoch"));
         await File.AppendAllTextAsync(newest, "\n");
         await RunAsync("backup", "verify", Folder).FailsAsync(1, "is damaged");
         await File.WriteAllTextAsync(Path.Combine(Folder, "unreadable.rsbackup"), "");
