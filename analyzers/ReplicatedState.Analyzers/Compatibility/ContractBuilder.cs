@@ -47,7 +47,7 @@ internal static class ContractBuilder
                     + $"{string.Join(", ", type.CaseNumbers.Zip(type.Arguments, (number, use) => $"{WithoutGlobal(machine.Types[use.Type].TypeName)} = {number}"))} "
                     + "}",
                     declared);
-            else if (type.Shape == TypeShape.Enum && declared is { TypeKind: TypeKind.Enum })
+            else if (type.Shape == TypeShape.Enum)
                 Add($"enum {WithoutGlobal(type.TypeName)} {{ {string.Join(", ", Constants(type))} }}", declared);
         }
 

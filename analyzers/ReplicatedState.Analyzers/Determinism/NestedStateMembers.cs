@@ -27,7 +27,7 @@ internal static class NestedStateMembers
                 members.Add(found);
                 MemberModel[] generated = [.. type.Members
                     .Where(member => member.Role != MemberRole.Hole && model.Types[member.Type.Type].Shape != TypeShape.Custom)];
-                for (INamedTypeSymbol? owner = found; owner is not null; owner = owner.BaseType)
+                for (INamedTypeSymbol? owner = found; owner is not null; owner = owner.BaseType?.OriginalDefinition)
                     members.UnionWith(generated.SelectMany(member => owner.GetMembers(member.Name)));
             }
         }

@@ -27,7 +27,7 @@ internal sealed class SourceValues(Compilation compilation)
         _changers.GetOrAdd(method, method => new IndirectWrites(this).ChangesItsObject(method));
 
     /// <summary>Whether a type of objects, or a member of one, is part of a state. The first call parses all machines.</summary>
-    public bool IsNestedState(ISymbol symbol) => _nested.Value.Contains(symbol);
+    public bool IsNestedState(ISymbol symbol) => _nested.Value.Contains(symbol.OriginalDefinition);
 
     /// <summary>
     /// The values of a field or property in a new object: what constructors assign, or else its initializer. Empty if the value is null.

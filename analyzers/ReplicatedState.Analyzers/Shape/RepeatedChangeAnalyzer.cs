@@ -101,11 +101,10 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
             }
 
             if (isSent
-                && properties.FirstOrDefault() is { } property
                 && model.Creation is { } creation
                 && creation.Arguments.Any(place => model.Members[place] == member)
                 && !creation.Assignments.Any(place => model.Members[place] == member)
-                && ParameterChanged(type, property, member.Name) is { } parameter)
+                && ChangedParameter.Find(type, properties.FirstOrDefault(), member.Name) is { } parameter)
                 yield return (parameter, $"The constructor of '{type.Name}' changes '{parameter.Identifier.ValueText}' before it stores it "
                     + $"in '{member.Name}', and does so again whenever a caller sends the object");
         }
@@ -135,25 +134,4 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
 
     private static IEnumerable<AccessorDeclarationSyntax> AccessorsOf(IEnumerable<PropertyDeclarationSyntax> properties) =>
         properties.SelectMany(static property => property.AccessorList?.Accessors ?? default);
-
-    private static ParameterSyntax? ParameterChanged(INamedTypeSymbol type, PropertyDeclarationSyntax property, string member)
-    {
-        foreach (ParameterSyntax parameter in type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters)
-            .Where(parameter => string.Equals(parameter.Name, member, System.StringComparison.OrdinalIgnoreCase))
-            .Select(static parameter => parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax())
-            .OfType<ParameterSyntax>())
-        {
-            string name = parameter.Identifier.ValueText;
-            IEnumerable<ExpressionSyntax> values = parameter.Parent?.Parent is ConstructorDeclarationSyntax constructor
-                ? constructor.DescendantNodes()
-                    .OfType<AssignmentExpressionSyntax>()
-                    .Where(assignment => assignment.Left.ToString() is var left && (left == member || left == $"this.{member}"))
-                    .Select(static assignment => assignment.Right)
-                : property.Initializer is { } initializer ? [initializer.Value] : [];
-            if (values.Any(value => ChangingCode.IsComputed(value, name)))
-                return parameter;
-        }
-
-        return null;
-    }
 }

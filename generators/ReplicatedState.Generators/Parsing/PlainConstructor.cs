@@ -29,6 +29,22 @@ internal static class PlainConstructor
         && initializer.DescendantNodes().OfType<IdentifierNameSyntax>()
             .Any(name => constructor.Parameters.Any(parameter => parameter.Name == name.Identifier.ValueText));
 
+    /// <summary>The constructor of the base class that is called, and its arguments; null unless their number identifies it.</summary>
+    public static (IMethodSymbol Called, SeparatedSyntaxList<ArgumentSyntax> Arguments)? BaseCall(
+        IMethodSymbol constructor, SyntaxNode syntax)
+    {
+        ArgumentListSyntax? list = syntax switch
+        {
+            TypeDeclarationSyntax type => type.BaseList?.Types.OfType<PrimaryConstructorBaseTypeSyntax>().FirstOrDefault()?.ArgumentList,
+            ConstructorDeclarationSyntax { Initializer: { RawKind: (int)SyntaxKind.BaseConstructorInitializer } initializer } =>
+                initializer.ArgumentList,
+            _ => null,
+        };
+        IMethodSymbol[] candidates = [.. (constructor.ContainingType.BaseType?.InstanceConstructors ?? [])
+            .Where(candidate => candidate.Parameters.Length == list?.Arguments.Count && !IsCopy(candidate))];
+        return candidates.Length == 1 ? (candidates[0], list!.Arguments) : null;
+    }
+
     private static bool Stores(IMethodSymbol constructor, IParameterSymbol parameter, ISymbol member)
     {
         if (SyntaxOf(constructor) is not { } syntax)
@@ -37,8 +53,7 @@ internal static class PlainConstructor
         if (!SymbolEqualityComparer.Default.Equals(member.ContainingType.OriginalDefinition, constructor.ContainingType.OriginalDefinition))
             return PassesToBase(constructor, syntax, parameter, member);
         return syntax is TypeDeclarationSyntax
-            ? member.IsImplicitlyDeclared
-                || IsPositional(member)
+            ? ((member.IsImplicitlyDeclared || IsPositional(member)) && ObjectParser.Matches(parameter, member))
                 || (InitializerOf(member) is IdentifierNameSyntax name && name.Identifier.ValueText == parameter.Name)
             : Assignments(syntax).Any(assignment => NameOf(assignment.Left) == member.Name && NameOf(assignment.Right) == parameter.Name)
                 && (member is not IPropertySymbol { SetMethod: { } setter } || Accessors.IsAutomatic(setter));
@@ -47,21 +62,10 @@ internal static class PlainConstructor
     /// <summary>Whether the parameter is passed on unchanged to a constructor of the base class that stores it.</summary>
     private static bool PassesToBase(IMethodSymbol constructor, SyntaxNode syntax, IParameterSymbol parameter, ISymbol member)
     {
-        ArgumentListSyntax? arguments = syntax switch
-        {
-            TypeDeclarationSyntax type => type.BaseList?.Types.OfType<PrimaryConstructorBaseTypeSyntax>().FirstOrDefault()?.ArgumentList,
-            ConstructorDeclarationSyntax { Initializer: { RawKind: (int)SyntaxKind.BaseConstructorInitializer } initializer } =>
-                initializer.ArgumentList,
-            _ => null,
-        };
-        int position = arguments?.Arguments.IndexOf(argument => argument.NameColon is null && NameOf(argument.Expression) == parameter.Name)
-            ?? -1;
-        IMethodSymbol[] candidates = [.. constructor.ContainingType.BaseType!.InstanceConstructors
-            .Where(candidate => candidate.Parameters.Length == arguments?.Arguments.Count && !IsCopy(candidate))];
-        return position >= 0
-            && candidates.Length == 1
-            && Stores(candidates[0], candidates[0].Parameters[position], member)
-            && HasNoOtherCode(candidates[0]);
+        if (BaseCall(constructor, syntax) is not var (called, arguments))
+            return false;
+        int position = arguments.IndexOf(argument => argument.NameColon is null && NameOf(argument.Expression) == parameter.Name);
+        return position >= 0 && Stores(called, called.Parameters[position], member) && HasNoOtherCode(called);
     }
 
     private static bool HasNoOtherCode(IMethodSymbol constructor) => SyntaxOf(constructor) switch

@@ -35,6 +35,8 @@ public sealed class ContractTypeTests
     [InlineData(ByA, "m: object T { } by A<T>")]
     [InlineData(MemberByA, "m: object T { long Cents by A<long> }")]
     [InlineData("public sealed record T(U U); [MessagePackFormatter(typeof(A<U>))] public sealed record U;", "m: object T { U U }")]
+    [InlineData(
+        "public sealed record T(Job<int>.Phase P); public class Job<A> { public enum Phase { X } }", "m: enum Job<int>.Phase { X = 0 }")]
     public async Task The_line_of_a_type_names_its_form(string type, string line)
     {
         string contract = await WrittenAsync(Source(type));

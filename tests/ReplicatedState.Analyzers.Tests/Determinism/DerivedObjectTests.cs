@@ -12,6 +12,7 @@ public sealed class DerivedObjectTests
     [InlineData("_shelf = new Shelf(⟦new Book(1)⟧);")]
     [InlineData("List<Item> named = _byName[\"a\"]; named.Add(⟦new Book(1)⟧);")]
     [InlineData("if (_byName.TryGetValue(\"a\", out List<Item>? found)) found.Add(⟦new Book(1)⟧);")]
+    [InlineData("_box.Content = ⟦new Book(1)⟧;")]
     public Task An_object_of_a_derived_class_that_is_stored_is_reported(string code) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1026", Source(code));
 
@@ -32,6 +33,7 @@ public sealed class DerivedObjectTests
         record Item(int Id);
         record Book(int Id) : Item(Id);
         record Shelf(Item Top);
+        class Box<T> { public T? Content { get; set; } }
         [MessagePack.Union(0, typeof(Square)), MessagePack.Union(1, typeof(Tile))] abstract record Shape;
         record Square(int Side) : Shape;
         record Tile(int Side) : Square(Side);
@@ -42,6 +44,7 @@ public sealed class DerivedObjectTests
             [State] private readonly List<Book> _books = [];
             [State] private readonly List<Shape> _shapes = [];
             [State] private readonly Dictionary<string, List<Item>> _byName = [];
+            [State] private Box<Item> _box = new();
             [State] private Item? _first;
             [State] private Shelf? _shelf;
             [State] private Square? _square;

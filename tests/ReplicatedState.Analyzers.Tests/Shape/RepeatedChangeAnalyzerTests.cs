@@ -11,6 +11,8 @@ public sealed class RepeatedChangeAnalyzerTests
 
     private const string Item = "public class Item { public virtual int Price { get; set; } } ";
 
+    private const string Transfer = "public record Transfer(string From, string To, int Amount); ";
+
     private const string StateOnlyMachine = """
         [ReplicatedStateMachine("m")]
         public sealed partial class M { [State] private Thing? _thing; [Command] public void Renew() => _thing = new(); }
@@ -31,6 +33,17 @@ public sealed class RepeatedChangeAnalyzerTests
         + "[MessagePack.Key(0)] public int Next { get => _next; ⟦set { this._next = value + 1; }⟧ } }")]
     [InlineData(Item + "public sealed class Thing : Item { public override int Price ⟦=> base.Price * 2⟧; }")]
     [InlineData(Item + "public sealed class Thing : Item { public override int Price { ⟦get { return base.Price - 1; }⟧ } }")]
+    [InlineData("public sealed class Thing(⟦int debt⟧) { public int Debt { get; } = -debt; }")]
+    [InlineData(Transfer + "public sealed record Thing(⟦string From⟧, ⟦string To⟧, int Amount) : Transfer(To, From, Amount);")]
+    [InlineData(Transfer + "public sealed record Thing(string From, string To, ⟦int Amount⟧) : Transfer(From, To, -Amount);")]
+    [InlineData(
+        Transfer + "public sealed record Thing(string From, string To, ⟦int Amount⟧) : Transfer(Amount: Amount * 2, From: From, To: To);")]
+    [InlineData(
+        "public class Priced(int price) { public int Price { get; } = price; } "
+        + "public sealed class Thing : Priced { public Thing(⟦int price⟧) : base(price + 1) { } }")]
+    [InlineData(
+        "public sealed record Thing(Box<(int, int), List<int>> Box); "
+        + "public sealed class Box<A, B> { public int Points { ⟦get => field + 5;⟧ set; } }")]
     public Task Constructors_and_setters_that_add_to_their_value_are_reported(string type) =>
         Diagnosis.FindsAsync(new RepeatedChangeAnalyzer(), "RSM0025", $"{type}\n{Machine}");
 
@@ -60,6 +73,10 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData(
         "public sealed class Thing { public int N { get; set { if (value >= 0) { field = value; return; } "
         + "throw new ArgumentException($\"Bad: {value}\"); } } }")]
+    [InlineData("public sealed class Thing(int size) { public int Size { get; } = size < 0 ? -size : size; }")]
+    [InlineData(Transfer + "public sealed record Thing(string To, string From, int Amount) : Transfer(From, To, Math.Abs(Amount));")]
+    [InlineData(
+        Transfer + "public sealed record Thing(string From, string To, int Amount) : Transfer(To: To, From: From, Amount: Amount);")]
     public Task Constructors_and_setters_that_only_assign_are_not_reported(string type) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{Machine}");
 
