@@ -48,9 +48,21 @@ internal sealed class ClusterRecords : IApplyObserver
         return new ReadOnlySequence<byte>(content.WrittenMemory);
     }
 
+    /// <summary>Refuses a log that names a snapshot which a newer one has replaced. Rebuilding it would hide lost entries.</summary>
+    public static void RefuseOlderLog(SnapshotStore snapshots, LogPosition named)
+    {
+        if (snapshots.IsReplaced(GroupId.System, named))
+        {
+            throw new StorageFailedException(
+                $"The snapshot of the system group at {named} is missing, and a newer one is there, so the log is an older copy. "
+                + "Put the right log back, or replace the node.");
+        }
+    }
+
     /// <summary>Returns null if the file is lost, and the log can replace it.</summary>
     private static StoredSnapshot? FindSnapshot(StoredGroup stored, SnapshotStore snapshots)
     {
+        RefuseOlderLog(snapshots, stored.Snapshot.Position);
         bool hasWholeLog = stored.Base.Index == 0;
         try
         {

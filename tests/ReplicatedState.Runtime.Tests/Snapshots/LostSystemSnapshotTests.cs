@@ -88,6 +88,20 @@ public sealed class LostSystemSnapshotTests
         Assert.NotEqual(0, node.Log.Count(cause));
     }
 
+    [Fact]
+    public void A_log_that_is_older_than_the_only_snapshot_is_refused()
+    {
+        (TestCluster cluster, TestNode node) = WithLostSnapshot(isDeleted: false, trailing: 1000);
+        string name = node.Disk.ListFiles(Directory).Single();
+        node.Disk.Rename($"{Directory}/{name}", $"{Directory}/9-999{Path.GetExtension(name)}");
+
+        Assert.Contains("older copy", Assert.ThrowsAny<ConsensusException>(() => Open(node)).Message, StringComparison.Ordinal);
+        node.Start();
+        cluster.RunUntil(() => node.Running!.Status.State == NodeState.Failed);
+
+        Assert.NotEqual(0, node.Log.Count("the log is an older copy"));
+    }
+
     private static (TestCluster Cluster, TestNode Stopped) WithLostSnapshot(bool isDeleted, int trailing)
     {
         TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = trailing });

@@ -71,6 +71,8 @@ internal sealed class SnapshotRestore(
         }
         catch (InvalidSnapshotException lost) when (IsDamaged && wholeLog is not null)
         {
+            ClusterRecords.RefuseOlderLog(files, meta.Position);
+
             // Replayed here and not by the group, so that the node never acts on records that are older than the snapshot.
             Flaw = lost.Message;
             Machine = machines!.New();
