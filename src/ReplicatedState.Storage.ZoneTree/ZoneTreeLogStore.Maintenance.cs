@@ -13,6 +13,7 @@ public sealed partial class ZoneTreeLogStore
     /// <summary>The store is quiet if less than this part of a segment is written between two trims.</summary>
     private const int QuietDivisor = 64;
 
+    private readonly IDisk _disk;
     private readonly DiskSegmentOptions _merged;
     private readonly MergedParts _parts;
     private int _frozenOwnRows;
@@ -20,7 +21,7 @@ public sealed partial class ZoneTreeLogStore
     private long _frozenBytes;
     private long _mergingBytes;
     private long _bytesSinceTrim;
-    private bool _isQuiet;
+    private bool _mergesAtRest;
     private bool _compactedSinceMerge;
     private long _postponedBytes;
     private Thread? _merge;
@@ -67,16 +68,17 @@ public sealed partial class ZoneTreeLogStore
     {
         ThrowIfUnusable();
         _readBuffers.Release();
-        _isQuiet = _bytesSinceTrim < _options.SegmentBytes / QuietDivisor;
+        bool isQuiet = _bytesSinceTrim < _options.SegmentBytes / QuietDivisor;
         _bytesSinceTrim = 0;
-        _compactedSinceMerge |= _isQuiet && _postponedBytes > 0;
+        _compactedSinceMerge |= isQuiet && _postponedBytes > 0;
+        _mergesAtRest = isQuiet && _frozenBytes > 0 && HasRoomForMerge();
         return _merge is not null || IsMergeDue || IsCleanUpDue;
     }
 
     /// <inheritdoc/>
     void ILogStore.OnSpaceLow() => _compactedSinceMerge |= _postponedBytes > 0;
 
-    private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _isQuiet || _frozenBytes >= _options.FrozenBytesMax);
+    private bool IsMergeDue => _frozenBytes > 0 && (_compactedSinceMerge || _mergesAtRest || _frozenBytes >= _options.FrozenBytesMax);
 
     /// <summary>
     /// Only a merge frees a disk segment or a journal file. It needs a frozen segment: at rest none fills up, and a very large one may not
@@ -84,6 +86,19 @@ public sealed partial class ZoneTreeLogStore
     /// </summary>
     private bool IsCleanUpDue => _compactedSinceMerge && _frozenBytes == 0 && _segmentBytes > 0
         && Math.Max(_parts.Bytes, _segmentBytes) >= Math.Min(_options.SegmentBytes, _options.JournalFileBytes);
+
+    /// <summary>A merge at rest frees only memory. If it filled the disk, it would stop a node that could still answer queries.</summary>
+    private bool HasRoomForMerge()
+    {
+        try
+        {
+            return _disk.FreeBytes(_directory) >= 2 * _frozenBytes; // it may also rewrite parts that are on the disk
+        }
+        catch (StorageFailedException)
+        {
+            return true; // some file systems don't report their space
+        }
+    }
 
     /// <summary>A merge may write the remaining entries of the log again, so it has to free at least as many.</summary>
     private void OnCompacted(GroupLog log)
@@ -111,7 +126,7 @@ public sealed partial class ZoneTreeLogStore
         _tree.Maintenance.MoveMutableSegmentForward();
         Internals<long, byte[]>.WaitForNextMutableSegment((ZoneTree<long, byte[]>)_tree);
         _failure.ThrowIfFailed();
-        _isQuiet = false;
+        _mergesAtRest = false;
         _frozenBytes += _segmentBytes;
         _segmentBytes = 0;
         _frozenOwnRows = 0;

@@ -20,6 +20,7 @@ public sealed partial class ZoneTreeLogStore
         _options = options;
         _failure = failure;
         _prefixes = new Prefixes();
+        _disk = disk;
         _files = new DiskFileStreamProvider(disk, directory, failure, options);
         _parts = new MergedParts(_files);
         _files.RewriteJournal();

@@ -125,6 +125,39 @@ public sealed class ZoneTreeFailureTests : IDisposable
         reopened.Sync();
     }
 
+    [Fact]
+    public void A_store_at_rest_merges_only_when_the_disk_has_room_for_it()
+    {
+        const long Capacity = 16 * 1024 * 1024;
+        var disk = new SimulatedDisk(12, new SimulatedDiskOptions { CapacityBytes = Capacity });
+        var options = new ZoneTreeLogStoreOptions
+        {
+            ZeroFillBytes = 8192,
+            BlockBytes = 1024,
+            SegmentBytes = 16 * 1024,
+            MergeOnOwnThread = false,
+        };
+        using ZoneTreeLogStore store = ZoneTreeLogStore.Open(disk, Directory, options);
+        store.Write(Group, HardState(1, 0, 0));
+        for (ulong index = 1; index <= 100; index++)
+        {
+            store.Write(Group, Append(Entry(index, 1, new string('x', 1000))));
+            store.Sync();
+            store.Maintain();
+        }
+
+        store.TrimMemory();
+        disk.CapacityBytes = Capacity - disk.FreeBytes(Directory) + (20 * 1024);
+        store.TrimMemory();
+        store.Maintain();
+        Assert.Equal(100, store.Read(Group, 1, new Entry[100], long.MaxValue));
+
+        disk.CapacityBytes = Capacity;
+        Assert.True(store.TrimMemory());
+        store.Maintain();
+        Assert.False(store.TrimMemory());
+    }
+
     private void FailNextSync()
     {
         _disk.FailSyncAt = _disk.Syncs + 1;
