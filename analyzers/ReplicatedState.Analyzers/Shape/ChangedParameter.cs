@@ -11,45 +11,46 @@ namespace ReplicatedState.Analyzers.Shape;
 /// <summary>Finds a constructor's parameter that doesn't reach the member of its name unchanged.</summary>
 internal static class ChangedParameter
 {
-    /// <param name="type">The type whose constructors are searched.</param>
-    /// <param name="property">The member's declaration; null if it is a field or positional.</param>
-    /// <param name="member">The member's name.</param>
-    public static ParameterSyntax? Find(INamedTypeSymbol type, PropertyDeclarationSyntax? property, string member)
-    {
-        foreach (IParameterSymbol parameter in type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters)
-            .Where(parameter => IsNamed(parameter, member)))
-        {
-            if (parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is ParameterSyntax { Parent.Parent: { } owner } syntax
-                && (Stored(owner, property, member).Any(value => Changes(value, parameter.Name))
-                    || (type.GetMembers(member).IsEmpty && IsChangedForBase(parameter, owner))))
-                return syntax;
-        }
+    private static readonly StringComparer Names = StringComparer.OrdinalIgnoreCase;
 
-        return null;
+    /// <summary>The parameter, in the class whose constructor changes it; null if there is none.</summary>
+    /// <param name="type">The type.</param>
+    /// <param name="arguments">The members that the decoder passes to a constructor.</param>
+    /// <param name="member">One of them.</param>
+    public static ParameterSyntax? Find(INamedTypeSymbol type, IEnumerable<string> arguments, string member) => type.InstanceConstructors
+        .Where(constructor => constructor.Parameters.Select(static each => each.Name).SequenceEqual(arguments, Names))
+        .SelectMany(static constructor => constructor.Parameters)
+        .Where(parameter => Names.Equals(parameter.Name, member))
+        .Select(parameter => Follow(parameter, member))
+        .FirstOrDefault(static found => found is not null);
+
+    private static ParameterSyntax? Follow(IParameterSymbol parameter, string member)
+    {
+        if (parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not ParameterSyntax { Parent.Parent: { } owner } syntax)
+            return null;
+        var constructor = (IMethodSymbol)parameter.ContainingSymbol;
+        ISymbol? declared = constructor.ContainingType.GetMembers(member).FirstOrDefault();
+        if (Stored(owner, declared, member).Any(value => Changes(value, parameter.Name)))
+            return syntax;
+        if (declared is not null || PlainConstructor.BaseCall(constructor, owner) is not var (called, arguments))
+            return null;
+        if (called.Parameters.FirstOrDefault(each => Names.Equals(each.Name, member)) is not { } next
+            || PlainConstructor.ArgumentFor(next, arguments) is not { } value)
+            return null;
+        if (value is not IdentifierNameSyntax { Identifier.ValueText: var name })
+            return Changes(value, parameter.Name) ? syntax : null;
+        if (name == parameter.Name)
+            return Follow(next.OriginalDefinition, member);
+        return constructor.Parameters.Any(other => other.Name == name) ? syntax : null;
     }
 
-    private static IEnumerable<ExpressionSyntax> Stored(SyntaxNode constructor, PropertyDeclarationSyntax? property, string member) =>
+    private static IEnumerable<ExpressionSyntax> Stored(SyntaxNode constructor, ISymbol? declared, string member) =>
         constructor is ConstructorDeclarationSyntax
             ? constructor.DescendantNodes()
                 .OfType<AssignmentExpressionSyntax>()
                 .Where(assignment => assignment.Left.ToString() is var left && (left == member || left == $"this.{member}"))
                 .Select(static assignment => assignment.Right)
-            : property?.Initializer is { } initializer ? [initializer.Value] : [];
-
-    /// <summary>Whether the base class gets a changed value, or another parameter, for its own parameter of that name.</summary>
-    private static bool IsChangedForBase(IParameterSymbol parameter, SyntaxNode owner)
-    {
-        var constructor = (IMethodSymbol)parameter.ContainingSymbol;
-        if (PlainConstructor.BaseCall(constructor, owner) is not var (called, arguments))
-            return false;
-        return arguments
-            .Where((argument, position) =>
-                IsNamed(parameter, argument.NameColon?.Name.Identifier.ValueText ?? called.Parameters[position].Name))
-            .Any(argument => Changes(argument.Expression, parameter.Name)
-                || (argument.Expression is IdentifierNameSyntax { Identifier.ValueText: var other }
-                    && other != parameter.Name
-                    && constructor.Parameters.Any(each => each.Name == other)));
-    }
+            : declared is not null && PlainConstructor.InitializerOf(declared) is { } initializer ? [initializer] : [];
 
     /// <summary>A negation counts only as the whole value: within a condition, it may compute an absolute one.</summary>
     private static bool Changes(ExpressionSyntax value, string name) =>
@@ -57,7 +58,4 @@ internal static class ChangedParameter
         || (value is PrefixUnaryExpressionSyntax { Operand: IdentifierNameSyntax operand }
             && value.Kind() is SyntaxKind.UnaryMinusExpression or SyntaxKind.LogicalNotExpression
             && operand.Identifier.ValueText == name);
-
-    private static bool IsNamed(IParameterSymbol parameter, string name) =>
-        string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase);
 }

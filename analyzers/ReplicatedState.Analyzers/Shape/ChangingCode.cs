@@ -102,7 +102,7 @@ internal static class ChangingCode
             && IsOwnValue(name));
 
     /// <summary>Whether a name reads a member of this object. It may instead name that of another one, or a type.</summary>
-    private static bool IsOwnValue(IdentifierNameSyntax name) => name.Parent switch
+    public static bool IsOwnValue(IdentifierNameSyntax name) => name.Parent switch
     {
         MemberAccessExpressionSyntax access when access.Name == name => access.Expression is InstanceExpressionSyntax,
         AssignmentExpressionSyntax assignment => assignment.Left != name,

@@ -17,6 +17,8 @@ namespace ReplicatedState.Analyzers.Shape;
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
 {
+    private const string StoreUnchanged = "store the value unchanged, and compute the other value in a separate member";
+
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } = [ShapeRules.RepeatedChange];
 
@@ -37,15 +39,36 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 continue;
             SortedSet<int> sent = SentByCallers(model);
             SortedSet<int> saved = TypeGraph.Reached(model.Types, model.State.Select(static member => member.Type));
-            IEnumerable<(SyntaxNode At, string What)> ofTypes = Enumerable.Range(0, model.Types.Count).SelectMany(place =>
-                model.Types[place] is { Shape: TypeShape.Object } type && TypeNames.Find(context.Compilation, type.TypeName) is { } symbol
-                    ? Changes(symbol, type, sent.Contains(place), saved.Contains(place))
-                    : []);
-            foreach ((SyntaxNode at, string what) in Changes(machine, model).Concat(ofTypes))
+            foreach ((SyntaxNode at, string what) in Changes(machine, model))
+                Report(at, what, StoreUnchanged);
+            for (int place = 0; place < model.Types.Count; place++)
             {
-                if (reported.Add(at.GetLocation()))
-                    context.ReportDiagnostic(Diagnostic.Create(ShapeRules.RepeatedChange, at.GetLocation(), what));
+                if (model.Types[place] is not { Shape: TypeShape.Object } type
+                    || TypeNames.Find(context.Compilation, type.TypeName) is not { } symbol)
+                    continue;
+                foreach ((SyntaxNode at, string what) in Changes(symbol, type, sent.Contains(place), saved.Contains(place)))
+                    Report(at, what, StoreUnchanged);
+                ReportEffects(symbol, type, new SetterEffects(type, model.Types, sent.Contains(place), saved.Contains(place)));
             }
+        }
+
+        void ReportEffects(INamedTypeSymbol symbol, TypeModel type, SetterEffects effects)
+        {
+            for (int place = 0; place < type.Members.Count; place++)
+            {
+                foreach (AccessorDeclarationSyntax accessor in AccessorsOf(PropertiesNamed(symbol, type.Members[place].Name)))
+                {
+                    if (effects.Of(accessor, place) is var (effect, advice))
+                        Report(accessor, $"The setter of '{symbol.Name}.{type.Members[place].Name}' {effect}", advice);
+                }
+            }
+        }
+
+        // In an editor, the types of referenced projects are in source too, but only this project's source can get a diagnostic.
+        void Report(SyntaxNode at, string what, string advice)
+        {
+            if (context.Compilation.ContainsSyntaxTree(at.SyntaxTree) && reported.Add(at.GetLocation()))
+                context.ReportDiagnostic(Diagnostic.Create(ShapeRules.RepeatedChange, at.GetLocation(), what, advice));
         }
     }
 
@@ -104,7 +127,7 @@ public sealed class RepeatedChangeAnalyzer : DiagnosticAnalyzer
                 && model.Creation is { } creation
                 && creation.Arguments.Any(place => model.Members[place] == member)
                 && !creation.Assignments.Any(place => model.Members[place] == member)
-                && ChangedParameter.Find(type, properties.FirstOrDefault(), member.Name) is { } parameter)
+                && ChangedParameter.Find(type, creation.Arguments.Select(place => model.Members[place].Name), member.Name) is { } parameter)
                 yield return (parameter, $"The constructor of '{type.Name}' changes '{parameter.Identifier.ValueText}' before it stores it "
                     + $"in '{member.Name}', and does so again whenever a caller sends the object");
         }

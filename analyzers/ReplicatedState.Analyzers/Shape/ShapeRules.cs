@@ -211,7 +211,7 @@ internal static class ShapeRules
     public static readonly DiagnosticDescriptor RepeatedChange = new(
         "RSM0025",
         "A value must not change when it is encoded and decoded",
-        "{0}; store the value unchanged, and compute the other value in a separate member",
+        "{0}; {1}",
         Category,
         DiagnosticSeverity.Warning,
         isEnabledByDefault: true,

@@ -18,7 +18,8 @@ internal static class CapturedParameters
     {
         for (INamedTypeSymbol? declaring = type; declaring is { SpecialType: SpecialType.None }; declaring = declaring.BaseType)
         {
-            if (Of(declaring, slots).FirstOrDefault(parameter => IsChanged(parameter) || IsGivenFromOutside(parameter)) is { } lost)
+            if (Of(declaring, slots).FirstOrDefault(parameter =>
+                IsChanged(parameter) || IsGivenFromOutside(parameter) || IsGivenChangeable(parameter, type, slots)) is { } lost)
                 return $"loses '{lost.Name}', a parameter of the primary constructor of {declaring.ToShortName()}, "
                     + "at every call and restart; store it in a public property";
         }
@@ -43,6 +44,17 @@ internal static class CapturedParameters
         .SelectMany(static constructor => constructor.Parameters)
         .Where(parameter => !type.GetMembers($"<{parameter.Name}>P").IsEmpty
             && !encoded.Any(slot => slot is IPropertySymbol { GetMethod: { } getter } && HiddenFields.Mentions(getter, parameter.Name)));
+
+    /// <summary>Whether a derived class passes the first value of a member with a setter. Decoding passes the latest one.</summary>
+    private static bool IsGivenChangeable(IParameterSymbol captured, INamedTypeSymbol type, IReadOnlyList<ISymbol?> slots) =>
+        type.InstanceConstructors.Any(constructor =>
+            constructor.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is { } syntax
+            && PlainConstructor.BaseCall(constructor, syntax) is var (called, arguments)
+            && SymbolEqualityComparer.Default.Equals(called, captured.ContainingSymbol)
+            && PlainConstructor.ArgumentFor(captured, arguments) is { } value
+            && constructor.Parameters.Any(given => value.DescendantTokens().Any(token => token.ValueText == given.Name)
+                && slots.Any(slot => slot is IPropertySymbol { SetMethod.IsInitOnly: false } or IFieldSymbol { IsReadOnly: false }
+                    && ObjectParser.Matches(given, slot))));
 
     private static bool IsPassedOn(IParameterSymbol parameter) =>
         parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax().Parent?.Parent

@@ -74,18 +74,38 @@ internal static class InstanceFields
                 .Select(static field => field.Property ?? field.Name).FirstOrDefault(assigned.Contains) is { } name)
                 return $"loses '{name}' at every restart, because {declaring.ToShortName()} ignores it and a derived class sets it; "
                     + "give it an initializer, so that the constructor runs";
-            assigned.UnionWith(ConstructionOf(declaring.OriginalDefinition)
-                .SelectMany(static code => code.DescendantNodes().OfType<AssignmentExpressionSyntax>())
-                .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax
-                    && !StateParser.IsNullOrDefault(assignment.Right)) // that empties a cache
-                .Select(static assignment => assignment.Left)
-                .Select(static left => left is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } own ? own.Name : left)
-                .OfType<IdentifierNameSyntax>()
-                .Select(static target => target.Identifier.ValueText));
+            assigned.UnionWith(AssignedIn(ConstructionOf(declaring.OriginalDefinition)));
         }
 
         return null;
     }
+
+    /// <summary>An ignored member that a constructor assigns, and no other code of its type; null if there is none.</summary>
+    public static string? SetOnlyBy(IMethodSymbol constructor, Compilation compilation)
+    {
+        INamedTypeSymbol type = constructor.ContainingType.OriginalDefinition;
+        SyntaxNode[] own = [.. constructor.OriginalDefinition.CodeReferences().Select(static reference => reference.GetSyntax())
+            .OfType<ConstructorDeclarationSyntax>()];
+        SyntaxNode[] others = [.. type.GetMembers().OfType<IMethodSymbol>()
+            .Where(static method => method.MethodKind != MethodKind.Constructor || method.Parameters.IsEmpty)
+            .SelectMany(static method => method.CodeReferences())
+            .Select(static reference => reference.GetSyntax())];
+        if (others.Any(static code => code is ConstructorDeclarationSyntax { Initializer.ThisOrBaseKeyword.Text: "this" }))
+            return null;
+        return (Of(type, compilation) ?? []).Where(static field => field.IsIgnored).Select(static field => field.Property ?? field.Name)
+            .Intersect(AssignedIn(own))
+            .Except(AssignedIn(others))
+            .FirstOrDefault();
+    }
+
+    private static IEnumerable<string> AssignedIn(IEnumerable<SyntaxNode> code) => code
+        .SelectMany(static part => part.DescendantNodes().OfType<AssignmentExpressionSyntax>())
+        .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax
+            && !StateParser.IsNullOrDefault(assignment.Right)) // that empties a cache
+        .Select(static assignment => assignment.Left)
+        .Select(static left => left is MemberAccessExpressionSyntax { Expression: InstanceExpressionSyntax } own ? own.Name : left)
+        .OfType<IdentifierNameSyntax>()
+        .Select(static target => target.Identifier.ValueText);
 
     /// <summary>Whether an initializer, a constructor or another member's setter sets a member.</summary>
     private static bool IsSetByConstructor(INamedTypeSymbol type, ISymbol member) =>

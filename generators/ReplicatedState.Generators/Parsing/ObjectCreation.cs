@@ -35,6 +35,11 @@ internal static class ObjectCreation
             && type.InstanceConstructors
                 .Any(candidate => candidate.Parameters.IsEmpty && types.Compilation.IsSymbolAccessibleWithin(candidate, types.Scope))
             && carried.All(place => MemberParser.RoleOf(slots[place]!, types) is not null);
+        if (needsNoArguments && InstanceFields.SetOnlyBy(constructor, types.Compilation) is { } skipped)
+            types.Warn(
+                type,
+                $"loses '{skipped}' at every call and restart, because it is ignored, and the decoder skips the constructor that sets it; "
+                + "mark that constructor [SerializationConstructor], or compute the value in a getter");
         CreationModel creation = needsNoArguments
             ? DistributeMembers(slots, carried, [], types)
             : DistributeMembers(slots, carried, ArgumentsOf(members), types) with

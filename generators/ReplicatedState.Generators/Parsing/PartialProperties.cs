@@ -19,11 +19,11 @@ internal static class PartialProperties
     {
         for (INamedTypeSymbol? declaring = type; declaring is { SpecialType: SpecialType.None }; declaring = declaring.BaseType)
         {
-            IPropertySymbol? lost = declaring.GetMembers().OfType<IPropertySymbol>().FirstOrDefault(property =>
+            IPropertySymbol? lost = declaring.OriginalDefinition.GetMembers().OfType<IPropertySymbol>().FirstOrDefault(property =>
                 property is { IsPartialDefinition: true, IsStatic: false, IsIndexer: false }
                 && MayHaveField(property)
                 && !IsIgnored(property)
-                && !slots.Contains(property, SymbolEqualityComparer.Default));
+                && !slots.Any(slot => SymbolEqualityComparer.Default.Equals(slot?.OriginalDefinition, property)));
             if (lost is not null)
                 return $"loses the partial property '{lost.Name}' at every call and restart; declare it without 'partial', number all "
                     + "members with [MessagePackObject] and [Key], or mark it [IgnoreMember] if it is computed from other members";

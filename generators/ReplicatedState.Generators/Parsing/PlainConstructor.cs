@@ -45,6 +45,19 @@ internal static class PlainConstructor
         return candidates.Length == 1 ? (candidates[0], list!.Arguments) : null;
     }
 
+    /// <summary>The value that a call passes for a parameter, by name or by position.</summary>
+    public static ExpressionSyntax? ArgumentFor(IParameterSymbol parameter, SeparatedSyntaxList<ArgumentSyntax> arguments) => arguments
+        .Where((argument, position) =>
+            argument.NameColon is { } named ? named.Name.Identifier.ValueText == parameter.Name : position == parameter.Ordinal)
+        .FirstOrDefault()?.Expression;
+
+    public static ExpressionSyntax? InitializerOf(ISymbol member) => member.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() switch
+    {
+        PropertyDeclarationSyntax property => property.Initializer?.Value,
+        VariableDeclaratorSyntax field => field.Initializer?.Value,
+        _ => null,
+    };
+
     private static bool Stores(IMethodSymbol constructor, IParameterSymbol parameter, ISymbol member)
     {
         if (SyntaxOf(constructor) is not { } syntax)
@@ -109,13 +122,6 @@ internal static class PlainConstructor
     {
         IdentifierNameSyntax name => name.Identifier.ValueText,
         MemberAccessExpressionSyntax { Expression: ThisExpressionSyntax, Name: IdentifierNameSyntax name } => name.Identifier.ValueText,
-        _ => null,
-    };
-
-    private static ExpressionSyntax? InitializerOf(ISymbol member) => member.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() switch
-    {
-        PropertyDeclarationSyntax property => property.Initializer?.Value,
-        VariableDeclaratorSyntax field => field.Initializer?.Value,
         _ => null,
     };
 

@@ -44,6 +44,11 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData(
         "public sealed record Thing(Box<(int, int), List<int>> Box); "
         + "public sealed class Box<A, B> { public int Points { ⟦get => field + 5;⟧ set; } }")]
+    [InlineData("public sealed class Thing(⟦int debt⟧) { public readonly int Debt = debt + 1; }")]
+    [InlineData(
+        "public abstract class Priced { protected Priced(⟦int price⟧) { Price = price * 2; } public int Price { get; } } "
+        + "public sealed class Thing(int price) : Priced(price);")]
+    [InlineData("public record A<T>(int N); public record B<T>(⟦int N⟧) : A<T>(-N); public sealed record Thing(int N) : B<long>(N);")]
     public Task Constructors_and_setters_that_add_to_their_value_are_reported(string type) =>
         Diagnosis.FindsAsync(new RepeatedChangeAnalyzer(), "RSM0025", $"{type}\n{Machine}");
 
@@ -77,6 +82,9 @@ public sealed class RepeatedChangeAnalyzerTests
     [InlineData(Transfer + "public sealed record Thing(string To, string From, int Amount) : Transfer(From, To, Math.Abs(Amount));")]
     [InlineData(
         Transfer + "public sealed record Thing(string From, string To, int Amount) : Transfer(To: To, From: From, Amount: Amount);")]
+    [InlineData(
+        "public class Priced(int price) { public int Price { get; } = price; } public sealed class Thing : Priced { "
+        + "public Thing(int price) : base(Math.Abs(price)) { } public Thing(int price, int tax) : base(price + tax) { } }")]
     public Task Constructors_and_setters_that_only_assign_are_not_reported(string type) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), $"{type}\n{Machine}");
 

@@ -7,6 +7,9 @@ public sealed class UnsavedFieldTests
 {
     private const string Head = "[ReplicatedStateMachine(\"m\")] public sealed partial class M";
 
+    private const string Square = "public Thing(int side) { Side = side; Area = side * side; } public int Side { get; init; } "
+        + "[IgnoreMember] public int Area { get; } }";
+
     [Theory]
     [InlineData("public class Base(int n) { public int Next() => ++n; } public class Thing() : Base(0) { public int Id { get; set; } }")]
     [InlineData(
@@ -15,6 +18,9 @@ public sealed class UnsavedFieldTests
     [InlineData(
         "public class Base(int n) { public int Number => n; } "
         + "public class Thing : Base { public Thing() : base(0) { } public Thing(int n) : base(n) { } public int Id { get; set; } }")]
+    [InlineData(
+        "public class Base(int n) { public int First => n; } "
+        + "public class Thing(int count) : Base(count) { public int Count { get; set; } = count; }")]
     public Task A_parameter_of_a_base_class_that_a_restore_loses_is_reported(string types) => Diagnosis.ReportsAsync(
         new MachineShapeAnalyzer(),
         "RSM0024",
@@ -37,8 +43,35 @@ public sealed class UnsavedFieldTests
     [InlineData(
         "public class Base(int n) { public int Legs => n; } public class Thing : Base { public Thing() : base(4) { } "
         + "public Thing(Thing other) : this() => Id = other.Id; public int Id { get; set; } }")]
+    [InlineData(
+        "public class Base(int n) { public int First => n; } "
+        + "public class Thing(int count) : Base(count) { public int Count { get; } = count; }")]
     public Task A_parameter_that_is_stored_or_never_changes_is_not_reported(string types) => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} {types}");
+
+    [Theory]
+    [InlineData("struct Thing {")]
+    [InlineData("class Thing { public Thing() { }")]
+    public Task An_ignored_member_that_only_a_skipped_constructor_sets_is_reported(string head) => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "Thing loses 'Area' at every call and restart, because it is ignored, and the decoder skips the constructor that sets it; "
+        + "mark that constructor [SerializationConstructor], or compute the value in a getter",
+        $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} public {head} {Square}");
+
+    [Theory]
+    [InlineData("struct Thing { [SerializationConstructor]")]
+    [InlineData("class Thing {")]
+    [InlineData("class Thing { public Thing() => Area = 1;")]
+    public Task An_ignored_member_that_the_decoder_s_constructor_sets_is_not_reported(string head) => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} public {head} {Square}");
+
+    [Fact]
+    public Task A_partial_property_of_a_generic_type_is_reported() => Diagnosis.FindsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        Head + " { [State] private Box<int>? ⟦_box⟧; [Command] public void Do() { } } public partial class Box<T> { "
+        + "public T? Item { get; set; } public partial int N { get; set; } public partial int N { get => field; set => field = value; } }");
 
     [Theory]
     [InlineData("public new int Id { get; set; }")]
