@@ -8,7 +8,26 @@ namespace ReplicatedState.Transport.Tests;
 /// <summary>Connections that stay open but carry nothing, over real sockets.</summary>
 public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
 {
-    public sealed class OverGrpc() : KeepAliveTests(isTcp: false);
+    public sealed class OverGrpc() : KeepAliveTests(isTcp: false)
+    {
+        /// <summary>HttpClient stops pinging at a GOAWAY.</summary>
+        [Fact]
+        public async Task Lanes_that_fall_silent_after_a_go_away_are_opened_again()
+        {
+            var receiver = new RecordingReceiver();
+            await using NodeHost host = await StartAsync(configure: static options => options.KeepAliveTimeout = TimeSpan.FromSeconds(2));
+            host.Transport.Start(receiver);
+            using var proxy = new SilencingProxy(host.Port);
+            var dialler = new RecordingDialler();
+            using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
+            await host.LoggedAsync("is up (gRPC)", times: 3);
+
+            proxy.GoAwayAndSilence();
+
+            await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
+            await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame came");
+        }
+    }
 
     public sealed class OverTcp() : KeepAliveTests(isTcp: true);
 

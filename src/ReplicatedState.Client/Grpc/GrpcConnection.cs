@@ -121,6 +121,12 @@ internal sealed class GrpcConnection : IDisposable
             KeepAlivePingTimeout = PingTime(_settings.KeepAlive?.Timeout),
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         };
+        if (_settings.KeepAlive is not null)
+        {
+            TimeSpan silenceMax = handler.KeepAlivePingDelay + handler.KeepAlivePingTimeout;
+            handler.PlaintextStreamFilter = (context, _) => new(new GoAwayWatch(context.PlaintextStream, silenceMax, _settings.Time));
+        }
+
         if (_settings.Tls is not null)
             handler.SslOptions = _settings.Tls;
         return handler;

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -8,6 +9,7 @@ internal sealed class SilencingProxy : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _end = new();
+    private readonly ConcurrentBag<Stream> _diallers = [];
     private int _silences;
 
     public SilencingProxy(int port)
@@ -20,6 +22,17 @@ internal sealed class SilencingProxy : IDisposable
 
     /// <summary>Silences the open connections for good. Later ones work.</summary>
     public void Silence() => Interlocked.Increment(ref _silences);
+
+    /// <summary>
+    /// Silences the open connections after a last HTTP/2 frame to each dialler: a GOAWAY that lets its streams go on, as a proxy sends when
+    /// it drains. For idle connections, on which no other frame is half written.
+    /// </summary>
+    public void GoAwayAndSilence()
+    {
+        Silence();
+        foreach (Stream dialler in _diallers.Where(static dialler => dialler.CanWrite))
+            dialler.Write([0, 0, 8, 7, 0, 0, 0, 0, 0, 0x7F, 0xFF, 0xFF, 0xFF, 0, 0, 0, 0]);
+    }
 
     public void Dispose()
     {
@@ -40,6 +53,7 @@ internal sealed class SilencingProxy : IDisposable
         using TcpClient dialler = accepted;
         using var node = new TcpClient();
         await node.ConnectAsync(IPAddress.Loopback, port, end);
+        _diallers.Add(dialler.GetStream());
         await Task.WhenAny(CopyAsync(dialler.GetStream(), node.GetStream()), CopyAsync(node.GetStream(), dialler.GetStream()));
 
         // The other end mustn't learn of a close either.
