@@ -35,10 +35,10 @@ internal sealed class GrpcAcceptedStream(
         (DuplexStreamingServerMethod<GrpcAcceptedStream, IOutgoingMessage>?)null);
 
     /// <summary>Runs a handler on this stream, or asks the dialler to come again over the announced transport.</summary>
-    public async Task ServeAsync(GrpcTransport transport, Func<IAcceptedStream, CancellationToken, Task> handler)
+    public async Task ServeAsync(GrpcTransport transport, Func<IAcceptedStream, CancellationToken, Task> handler, bool mayUpgrade = true)
     {
         Current.Value = this;
-        if (transport.Options.Announced is not { } upgrade || !upgrade.IsIn(Headers))
+        if (!mayUpgrade || transport.Options.Announced is not { } upgrade || !upgrade.IsIn(Headers))
         {
             await handler(this, context.CancellationToken).ConfigureAwait(false);
             return;

@@ -9,23 +9,35 @@ namespace ReplicatedState.AspNetCore.Endpoints;
 /// </summary>
 /// <remarks>
 /// Whether a connection belongs to a client or to a member is known only from its first call. When there are too many connections, a
-/// refused client's is closed for a new one, or else the oldest one without a call. So a member that comes back can connect, however many
+/// refused client's is closed for a new one, or else an older one without a call. So a member that comes back can connect, however many
 /// idle connections there are. Connections of members don't count towards the limit.
 /// </remarks>
-internal sealed class ConnectionLimit(int max, int peers)
+internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
 {
     /// <summary>The connections that a peer keeps open: one for entries and heartbeats, and one for snapshots.</summary>
     private const int ConnectionsPerPeer = 2;
+
+    /// <summary>How long a client waits for a connection by default.</summary>
+    private static readonly TimeSpan HandshakeTimeMax = TimeSpan.FromSeconds(5);
 
     private readonly int _clientsMax = max - Math.Max(ConnectionsPerPeer * peers, max / 10);
     private readonly Lock _gate = new();
     private readonly LinkedList<PortConnection> _withoutCall = [];
     private int _clients;
 
+    private bool IsCrowded
+    {
+        get
+        {
+            lock (_gate)
+                return _clients + _withoutCall.Count > _clientsMax;
+        }
+    }
+
     /// <summary>Connection middleware that counts the open connections.</summary>
     public ConnectionDelegate Guard(ConnectionDelegate next) => async connection =>
     {
-        var portConnection = new PortConnection(this, connection);
+        var portConnection = new PortConnection(this, connection, time.GetTimestamp());
         connection.Features.Set<IPeerPortConnection>(portConnection);
         Add(portConnection)?.Abort(
             new ConnectionAbortedException($"More than {max} connections to the peer endpoint (transport.max_connections)."));
@@ -47,11 +59,24 @@ internal sealed class ConnectionLimit(int max, int peers)
             _withoutCall.AddLast(portConnection);
             if (_clients + _withoutCall.Count <= max)
                 return null;
-            PortConnection oldest = _withoutCall.First!.Value;
-            _withoutCall.RemoveFirst();
-            oldest.Use = ConnectionUse.Closed;
-            return oldest.Connection;
+            LinkedListNode<PortConnection> surplus = ChooseSurplus();
+            _withoutCall.Remove(surplus);
+            surplus.Value.Use = ConnectionUse.Closed;
+            return surplus.Value.Connection;
         }
+    }
+
+    /// <summary>
+    /// Spares the older half while its handshakes can still succeed. In a burst, closing the oldest would end each one before it finishes.
+    /// </summary>
+    private LinkedListNode<PortConnection> ChooseSurplus()
+    {
+        LinkedListNode<PortConnection> chosen = _withoutCall.First!;
+        if (chosen.Value.IsRefused || time.GetElapsedTime(chosen.Value.AcceptedAt) >= HandshakeTimeMax)
+            return chosen;
+        for (int spared = (_withoutCall.Count - 1) / 2; spared > 0; spared--)
+            chosen = chosen.Next!;
+        return chosen;
     }
 
     private bool TrySetUse(PortConnection portConnection, ConnectionUse use)
@@ -65,6 +90,7 @@ internal sealed class ConnectionLimit(int max, int peers)
             if (use == ConnectionUse.Client && _clients >= _clientsMax)
             {
                 // Refused clients dial again and again. They are closed first, or they would push out a member during its handshake.
+                portConnection.IsRefused = true;
                 _withoutCall.Remove(portConnection);
                 _withoutCall.AddFirst(portConnection);
                 return false;
@@ -89,11 +115,17 @@ internal sealed class ConnectionLimit(int max, int peers)
         Closed = 3,
     }
 
-    private sealed class PortConnection(ConnectionLimit limit, ConnectionContext connection) : IPeerPortConnection
+    private sealed class PortConnection(ConnectionLimit limit, ConnectionContext connection, long acceptedAt) : IPeerPortConnection
     {
         public ConnectionContext Connection => connection;
 
+        public long AcceptedAt => acceptedAt;
+
         public ConnectionUse Use { get; set; }
+
+        public bool IsRefused { get; set; }
+
+        public bool IsCrowded => limit.IsCrowded;
 
         public bool TryServeClient() => limit.TrySetUse(this, ConnectionUse.Client);
 

@@ -140,7 +140,7 @@ internal sealed class PeerServer(
     private void Configure(KestrelServerOptions kestrel)
     {
         TransportSection section = configuration.Options.Transport;
-        var limit = new ConnectionLimit(section.MaxConnections, configuration.Options.OtherNodes);
+        var limit = new ConnectionLimit(section.MaxConnections, configuration.Options.OtherNodes, TimeProvider.System);
         kestrel.AddServerHeader = false;
         kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
         kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindowBytes;

@@ -17,7 +17,8 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
 
     public override Task Call(
         IAsyncStreamReader<GrpcAcceptedStream> requests, IServerStreamWriter<IOutgoingMessage> responses, ServerCallContext context) =>
-        new GrpcAcceptedStream(requests, responses, context).ServeAsync(transport, _acceptor.ServeAsync);
+        new GrpcAcceptedStream(requests, responses, context)
+            .ServeAsync(transport, _acceptor.ServeAsync, ClientAcceptor.MayUpgrade(context.GetHttpContext()));
 
     public override Task<WireMessage> Apply(UnaryCall request, ServerCallContext context) =>
         SubmitAsync(RequestKind.Command, request, context);

@@ -103,6 +103,14 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         transport.Settings.MaxMessageSize,
         ClientProtocol.SizeIn(request.Request.Headers[ClientProtocol.MessageSizeHeader]) ?? int.MaxValue);
 
+    /// <summary>
+    /// Whether a client is asked to come again over another transport. In a crowd, it would give up a finished handshake, and its next
+    /// connection would probably be closed for a newer one.
+    /// </summary>
+    public static bool MayUpgrade(HttpContext request) =>
+        request.Features.Get<IPeerPortConnection>() is not { IsCrowded: true }
+        || request.Features.Get<ClientIdentity>() is { IsMember: true };
+
     /// <summary>Accepts a client's call if the number of client connections allows it: members need the others.</summary>
     public bool TryAdmit(HttpContext request)
     {

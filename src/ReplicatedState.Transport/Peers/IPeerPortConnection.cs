@@ -6,6 +6,9 @@ namespace ReplicatedState.Transport.Peers;
 /// </summary>
 internal interface IPeerPortConnection
 {
+    /// <summary>Whether more connections are open than clients may have, apart from those of members.</summary>
+    bool IsCrowded { get; }
+
     /// <summary>Reports a client's call. Returns false if clients have too many connections.</summary>
     bool TryServeClient();
 

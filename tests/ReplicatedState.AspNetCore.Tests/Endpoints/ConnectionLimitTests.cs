@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Connections;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.AspNetCore.Endpoints;
 using ReplicatedState.Transport.Peers;
 
@@ -7,11 +8,12 @@ namespace ReplicatedState.AspNetCore.Tests.Endpoints;
 public sealed class ConnectionLimitTests
 {
     private readonly List<Visit> _visits = [];
+    private readonly FakeTimeProvider _time = new();
 
     [Fact]
     public void Members_can_connect_at_the_limit_of_client_connections()
     {
-        var limit = new ConnectionLimit(max: 20, peers: 2);
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
         Assert.Equal(16, Enumerable.Range(0, 100).Count(_ => Connect(limit).Guest.TryServeClient()));
 
         for (int i = 0; i < 50; i++)
@@ -23,7 +25,7 @@ public sealed class ConnectionLimitTests
     [Fact]
     public void Members_can_connect_at_the_limit_of_silent_connections()
     {
-        var limit = new ConnectionLimit(max: 20, peers: 2);
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
         for (int i = 0; i < 100; i++)
             Connect(limit);
         Assert.Equal(20, _visits.Count(static visit => !visit.IsAborted));
@@ -40,7 +42,7 @@ public sealed class ConnectionLimitTests
     [Fact]
     public void Refused_clients_do_not_push_out_a_member_during_its_handshake()
     {
-        var limit = new ConnectionLimit(max: 20, peers: 2);
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
         Visit member = Connect(limit);
 
         for (int i = 0; i < 100; i++)
@@ -51,9 +53,49 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public void A_burst_whose_handshakes_outlast_the_room_for_them_still_fills_all_places_of_clients()
+    {
+        const int ArrivalsPerHandshake = 50;
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
+        int served = 0;
+        for (int i = 0; i < 1000; i++)
+        {
+            Connect(limit);
+            if (i >= ArrivalsPerHandshake && _visits[i - ArrivalsPerHandshake].Guest.TryServeClient())
+                served++;
+        }
+
+        Assert.Equal(16, served);
+    }
+
+    [Fact]
+    public void Connections_that_stay_silent_are_closed_before_newer_ones()
+    {
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
+        Visit[] silent = [.. Enumerable.Range(0, 20).Select(_ => Connect(limit))];
+        _time.Advance(TimeSpan.FromSeconds(5));
+
+        for (int i = 0; i < 20; i++)
+            Connect(limit);
+
+        Assert.Equal(silent, _visits.Where(static visit => visit.IsAborted));
+    }
+
+    [Fact]
+    public void The_port_is_crowded_when_not_all_connections_could_become_clients()
+    {
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
+        Connect(limit).Guest.ServeMember();
+        for (int i = 0; i < 15; i++)
+            Connect(limit).Guest.TryServeClient();
+
+        Assert.Equal((false, true), (Connect(limit).Guest.IsCrowded, Connect(limit).Guest.IsCrowded));
+    }
+
+    [Fact]
     public async Task A_client_that_disconnects_frees_its_connection()
     {
-        var limit = new ConnectionLimit(max: 1, peers: 0);
+        var limit = new ConnectionLimit(max: 1, peers: 0, _time);
         Visit first = Connect(limit);
         Assert.True(first.Guest.TryServeClient());
         Assert.True(Connect(limit).IsAborted);

@@ -3,7 +3,6 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Requests;
-using ReplicatedState.Transport.Peers;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
@@ -107,11 +106,7 @@ public sealed class UnaryTests
     public async Task A_node_with_too_many_clients_says_that_the_command_was_not_executed()
     {
         ScriptedNode node = ScriptedNode.Echo();
-        await using NodeHost host = await NodeHost.StartAsync(node, listen: static endpoint => endpoint.Use(next => connection =>
-        {
-            connection.Features.Set<IPeerPortConnection>(new SurplusConnection());
-            return next(connection);
-        }));
+        await using NodeHost host = await NodeHost.StartAsync(node, listen: CrowdedPort.Of(admitsClients: false));
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
 
         var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
@@ -174,11 +169,4 @@ public sealed class UnaryTests
             WireCompatibilityTests.Method<ClientRequest, ClientReply>(MethodType.Unary, method), null,
             new CallOptions(deadline: TimeProvider.System.GetUtcNow().UtcDateTime + Wait.Limit, cancellationToken: cancellationToken),
             request);
-
-    private sealed class SurplusConnection : IPeerPortConnection
-    {
-        public bool TryServeClient() => false;
-
-        public void ServeMember() => throw new NotSupportedException();
-    }
 }

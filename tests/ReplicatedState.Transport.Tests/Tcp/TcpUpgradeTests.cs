@@ -38,6 +38,22 @@ public sealed class TcpUpgradeTests
     }
 
     [Fact]
+    public async Task A_crowded_node_keeps_a_client_on_its_first_connection_and_moves_only_lanes_to_TCP()
+    {
+        await using NodeHost node =
+            await NodeHost.StartAsync(ScriptedNode.Echo(), isTcp: true, listen: CrowdedPort.Of(admitsClients: true));
+        node.Transport.Start(new RecordingReceiver());
+        using IPeerLink link = node.Transport.Connect(node.Address, new RecordingDialler());
+        using var loggers = new LoggerFactory([node.Log]);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { node.Address }, ConnectTimeout = Wait.Limit }, loggers);
+
+        (await client.Machine().QueryAsync(Call.Of([7]), default, default)).Dispose();
+
+        await node.LoggedAsync("is open (gRPC)");
+        await node.LoggedAsync("is up (TCP)", times: 3);
+    }
+
+    [Fact]
     public async Task Lanes_use_gRPC_with_a_warning_where_only_HTTP2_reaches_a_node_that_announces_TCP()
     {
         await using PeerPair pair = await PeerPair.ConnectAsync(options => options.Announced = TcpDialledStream.Upgrade, isTcp: false);
