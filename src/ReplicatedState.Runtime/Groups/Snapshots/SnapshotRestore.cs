@@ -1,8 +1,8 @@
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
-using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Groups;
 

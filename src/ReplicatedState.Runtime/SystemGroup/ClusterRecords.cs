@@ -3,9 +3,8 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Storage;
-using ReplicatedState.Runtime.SystemGroup;
 
-namespace ReplicatedState.Runtime.Recovery;
+namespace ReplicatedState.Runtime.SystemGroup;
 
 /// <summary>
 /// Rebuilds the cluster's records outside of a running group: from the snapshot of the system group and every entry after it, committed or
