@@ -80,7 +80,7 @@ internal sealed class GroupParts
         Payloads = new PayloadWriter(services.Slabs, PayloadSlabBytes);
         var window = new CommitWindow(node, Core, services.Commits, new CommitTurns.Place(group.Id, shard));
         Lag = new VoterLag(Core, Apply, shard.Workers, new Headroom(node), services.Commits);
-        var queue = new CommandQueue(node, Core, Apply, window, Lag, services.Admission, Completions);
+        var queue = new CommandQueue(node, Core, Apply, CatchingUp, window, Lag, services.Admission, Completions);
         Proposals = new Proposals(
             node,
             group,

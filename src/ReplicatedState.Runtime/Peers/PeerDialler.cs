@@ -44,8 +44,13 @@ internal sealed class PeerDialler(
             return Refuse($"The node at {peer.Address} is called '{answer.Name}', and '{peer.Name}' was expected there. "
                 + "Check the configuration, unless the nodes have just changed their addresses.");
         if (!peer.Id.IsNone && peer.Id != answer.Node && view.MemberOf(peer.Id) is not null)
-            return Refuse(
-                $"WipedNode: node '{answer.Name}' at {peer.Address} is known with the RaftId {peer.Id}, and answers with {answer.Node}.");
+        {
+            // A wiped node has no cluster. One that has this cluster's identity was readmitted.
+            string ids = $"'{answer.Name}' at {peer.Address} is known with the RaftId {peer.Id}, and answers with {answer.Node}";
+            return Refuse(answer.Cluster is null
+                ? $"{Handshake.Wiped} node {ids}."
+                : $"Node {ids}: it was readmitted, and this node accepts it when it has applied that change.");
+        }
 
         // An open stream keeps its first answer, so a founder is dialled again until the answer contains its choice.
         if (node.Options.UsesDiscovery && node.Identity.ClusterGuid is null && answer is { Cluster: null, PeerNames.Count: 0 })

@@ -32,6 +32,27 @@ public sealed class NamesakeTests
     }
 
     [Fact]
+    public void A_node_whose_records_are_behind_does_not_call_a_readmitted_member_wiped()
+    {
+        TestCluster cluster = TestCluster.Formed(5);
+        TestNode[] followers = [.. cluster.Nodes.Where(static node => !node.Leads() && !node.Leads(SystemMachine.MachineName))];
+        (TestNode behind, TestNode readmitted) = (followers[0], followers[1]);
+        cluster.RunFor(1000);
+        behind.Kill();
+        readmitted.Kill();
+        readmitted.Wipe();
+        readmitted.Start();
+        MembershipSteps.Done(cluster, cluster.Leader.Administer(AdministrationAction.ReplaceMember, readmitted.Name));
+        foreach (TestNode node in cluster.Nodes.Except([behind, readmitted]))
+            node.Kill();
+
+        behind.Start();
+        cluster.RunFor(1000);
+
+        Assert.Equal((1, 0), (behind.Log.Count("it was readmitted"), behind.Log.Count("WipedNode")));
+    }
+
+    [Fact]
     public void An_empty_node_with_the_whole_configuration_of_a_running_member_does_not_replace_it()
     {
         TestCluster cluster = TestCluster.Formed(3);

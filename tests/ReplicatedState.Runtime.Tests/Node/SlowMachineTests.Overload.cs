@@ -87,6 +87,21 @@ public sealed partial class SlowMachineTests
     }
 
     [Fact]
+    public void A_leader_that_replays_its_log_does_not_blame_the_load()
+    {
+        TestCluster cluster = SlowCluster(1, commandMs: 10);
+        TestNode node = cluster.Leader;
+        node.Kill();
+        node.Start();
+        cluster.StepUntil(() => node.Leads() && node.Group()!.Applied > 50);
+
+        TestCall late = node.Command(Tally.Add("b", 1), node.Running!.RunningParts.Node.Clock.MonotonicMs + 100);
+        cluster.StepUntil(() => late.IsComplete);
+
+        Assert.Contains("still applies its log after its start", late.Message);
+    }
+
+    [Fact]
     public void The_status_shows_the_queue()
     {
         TestCluster cluster = SlowCluster(1);

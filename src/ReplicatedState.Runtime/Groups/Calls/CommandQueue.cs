@@ -11,7 +11,14 @@ namespace ReplicatedState.Runtime.Groups;
 /// overload, the group would work only for such callers. A command that waits here can still be refused as not executed.
 /// </remarks>
 internal sealed class CommandQueue(
-    NodeContext node, RaftCore core, ApplyLoop apply, CommitWindow window, VoterLag lag, AdmissionLimit admission, Completions completions)
+    NodeContext node,
+    RaftCore core,
+    ApplyLoop apply,
+    CatchingUp catchingUp,
+    CommitWindow window,
+    VoterLag lag,
+    AdmissionLimit admission,
+    Completions completions)
 {
     /// <summary>However slow the commands are, the next ones are replicated while one runs.</summary>
     private const int BacklogMin = 4;
@@ -40,7 +47,8 @@ internal sealed class CommandQueue(
 
     /// <summary>Names the stage at which most of the backlog waits, unless the machine has work anyway.</summary>
     private string Cause =>
-        lag.SlowsMachine || window.AwaitsVoter ? "Commands arrive faster than the group can take them while a voter catches up."
+        !catchingUp.HasCaughtUp && apply.Through > core.Status.Applied ? "The leader still applies its log after its start."
+        : lag.SlowsMachine || window.AwaitsVoter ? "Commands arrive faster than the group can take them while a voter catches up."
         : window.AwaitsOthers ? "The commands of all instances arrive faster than the disks or the network can commit them."
         : Backlog == 0 ? "Too many commands have arrived at once."
         : !apply.IsOnWorker && 2 * (long)(core.Status.Last.Index - window.Committed) > Backlog
