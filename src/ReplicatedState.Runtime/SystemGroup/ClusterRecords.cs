@@ -47,10 +47,11 @@ internal sealed class ClusterRecords : IApplyObserver
         return new ReadOnlySequence<byte>(content.WrittenMemory);
     }
 
-    /// <summary>Refuses a log that names a snapshot which a newer one has replaced. Rebuilding it would hide lost entries.</summary>
-    public static void RefuseOlderLog(SnapshotStore snapshots, LogPosition named)
+    /// <summary>Refuses a log whose snapshot was replaced by one beyond its end. Rebuilding the old one would hide lost entries.</summary>
+    /// <remarks>A newer file within the log proves nothing: a node writes one after a rebuild, and records it only later.</remarks>
+    public static void RefuseOlderLog(SnapshotStore snapshots, LogPosition named, ulong lastIndex)
     {
-        if (snapshots.IsReplaced(GroupId.System, named))
+        if (!snapshots.Exists(GroupId.System, named) && snapshots.ExistsAbove(GroupId.System, lastIndex))
         {
             throw new StorageFailedException(
                 $"The snapshot of the system group at {named} is missing, and a newer one is there, so the log is an older copy. "
@@ -61,7 +62,7 @@ internal sealed class ClusterRecords : IApplyObserver
     /// <summary>Returns null if the file is lost, and the log can replace it.</summary>
     private static StoredSnapshot? FindSnapshot(StoredGroup stored, SnapshotStore snapshots)
     {
-        RefuseOlderLog(snapshots, stored.Snapshot.Position);
+        RefuseOlderLog(snapshots, stored.Snapshot.Position, stored.LastIndex);
         bool hasWholeLog = stored.Base.Index == 0;
         try
         {

@@ -102,6 +102,30 @@ public sealed class LostSystemSnapshotTests
         Assert.NotEqual(0, node.Log.Count("the log is an older copy"));
     }
 
+    [Fact]
+    public void A_survivor_that_has_run_alone_after_the_loss_is_recovered()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode survivor = cluster.Nodes[0];
+        cluster.Snapshot(survivor, SystemMachine.MachineName);
+        TestNode.Order later = survivor.Administer(AdministrationAction.RemoveMember, cluster.Nodes[2].Name);
+        cluster.RunUntil(() => later.Outcome is not null);
+        cluster.RunFor(2000);
+        foreach (TestNode node in cluster.Nodes.Where(static node => node.Running is not null))
+            node.Kill();
+        Spoil(survivor, isDeleted: true);
+
+        // Without a majority, nobody confirms the new file, so the log still names the lost one.
+        survivor.Start();
+        cluster.RunUntil(() => survivor.Disk.ListFiles(Directory).Any(static name => name.EndsWith(".snap", StringComparison.Ordinal)));
+        survivor.Kill();
+        using (ForcedRecovery recovery = Open(survivor))
+            recovery.Carry();
+
+        survivor.Start();
+        cluster.RunUntil(() => survivor.Leads() && survivor.Running!.Status.Members.Count == 1);
+    }
+
     private static (TestCluster Cluster, TestNode Stopped) WithLostSnapshot(bool isDeleted, int trailing)
     {
         TestCluster cluster = TestCluster.Formed(3, raft: TestCluster.Raft with { TrailingLogs = trailing });

@@ -170,6 +170,7 @@ internal sealed class SnapshotInstallation(
         ILogStore? wholeLog = install.From.IsNone && log.Base.Index == 0 ? logStore : null;
         loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, wholeLog)
         {
+            LastIndex = log.LastIndex,
             Guard = machine.IsFilled && group.Id != GroupId.System ? node.Heap : null,
         });
     }
@@ -182,6 +183,7 @@ internal sealed class SnapshotInstallation(
         node.Log.DropsOldState(group.Id, group.Name, install.Meta.Index);
         loans.Give(new SnapshotRestore(store, group.Id, machines, install.Meta, install.File, wholeLog: null)
         {
+            LastIndex = log.LastIndex,
             Collector = node.Heap,
         });
     }

@@ -19,6 +19,9 @@ internal sealed class SnapshotRestore(
     SnapshotStore files, GroupId group, MachineSource? machines, SnapshotMeta meta, StoredSnapshot? received, ILogStore? wholeLog)
     : MachineTask
 {
+    /// <summary>The end of the log when the attempt began.</summary>
+    public required ulong LastIndex { get; init; }
+
     /// <summary>Set while the old state is still in the heap: ends the attempt before the heap is full.</summary>
     public HeapGuard? Guard { get; init; }
 
@@ -71,7 +74,7 @@ internal sealed class SnapshotRestore(
         }
         catch (InvalidSnapshotException lost) when (IsDamaged && wholeLog is not null)
         {
-            ClusterRecords.RefuseOlderLog(files, meta.Position);
+            ClusterRecords.RefuseOlderLog(files, meta.Position, LastIndex);
 
             // Replayed here and not by the group, so that the node never acts on records that are older than the snapshot.
             Flaw = lost.Message;

@@ -89,9 +89,8 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     /// <summary>Whether there is a file for a position, in whatever condition.</summary>
     internal bool Exists(GroupId group, LogPosition position) => disk.FileExists(PathOf(group, position));
 
-    /// <summary>Whether only a newer file is left. No crash causes that: the log that names this one is an older copy.</summary>
-    internal bool IsReplaced(GroupId group, LogPosition position) =>
-        !Exists(group, position) && Files(group).Any(file => file.Position.Index > position.Index);
+    /// <summary>Whether there is a file for an index above this one, in whatever condition.</summary>
+    internal bool ExistsAbove(GroupId group, ulong index) => Files(group).Any(file => file.Position.Index > index);
 
     /// <summary>The snapshot at a position, checked; null if there is no such file.</summary>
     /// <exception cref="InvalidSnapshotException">It is damaged.</exception>
