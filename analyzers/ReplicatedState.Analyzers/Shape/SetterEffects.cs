@@ -49,7 +49,10 @@ internal sealed class SetterEffects(TypeModel type, EquatableArray<TypeModel> ty
             return ($"adds to '{name}', {Again}", UseMethod);
         if (!isAssignedLater && (isSent || (isSaved && type.Creation is null)) && uses.Any(IsCounted))
             return ($"changes '{name}', {Again}", UseMethod);
-        if (isSent && isInitializer && !hasValue && uses.Any(IsRead))
+
+        // 'Priority.Low' may name the type of the member 'Priority', and not the member.
+        bool isNamedLikeType = type.Members[other].TypeName.TrimEnd('?').Split('.', ':').Last() == name;
+        if (isSent && isInitializer && !hasValue && !isNamedLikeType && uses.Any(IsRead))
             return ($"reads '{name}', which a caller's object gets only afterwards", DeclareAlike);
         return null;
     }
@@ -80,5 +83,6 @@ internal sealed class SetterEffects(TypeModel type, EquatableArray<TypeModel> ty
         use.Parent is AssignmentExpressionSyntax { Parent: not InitializerExpressionSyntax } assignment && assignment.Left == use;
 
     private static bool IsRead(ExpressionSyntax use) => !IsAssigned(use) && !IsCounted(use) && !IsAppendedTo(use)
-        && !use.Ancestors().Any(static outer => outer is ThrowExpressionSyntax or ThrowStatementSyntax);
+        && !use.Ancestors().Any(static outer => outer is ThrowExpressionSyntax or ThrowStatementSyntax
+            or InvocationExpressionSyntax { Expression: IdentifierNameSyntax { Identifier.ValueText: "nameof" } });
 }

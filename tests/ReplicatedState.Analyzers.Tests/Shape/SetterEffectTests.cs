@@ -52,6 +52,10 @@ public sealed class SetterEffectTests
     [InlineData(
         Sent + "public class Doc { public virtual int N { get; set; } public int Revision { get; set; } } "
         + Override + "set { base.N = value; Revision++; } } }")]
+    [InlineData(Sent + Thing + "public int Max { get; set; } public string? Of { get; init => field = value ?? nameof(Max); } }")]
+    [InlineData(
+        Sent + "public enum Priority { None, Low } " + Thing + "public Priority Priority { get; set; } "
+        + "public Priority Fallback { get; init => field = value == Priority.None ? Priority.Low : value; } }")]
     public Task A_setter_whose_effect_does_not_last_is_not_reported(string source) =>
         Diagnosis.IsSilentAsync(new RepeatedChangeAnalyzer(), source);
 }
