@@ -12,21 +12,8 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
     {
         /// <summary>HttpClient stops pinging at a GOAWAY.</summary>
         [Fact]
-        public async Task Lanes_that_fall_silent_after_a_go_away_are_opened_again()
-        {
-            var receiver = new RecordingReceiver();
-            await using NodeHost host = await StartAsync(configure: static options => options.KeepAliveTimeout = TimeSpan.FromSeconds(2));
-            host.Transport.Start(receiver);
-            using var proxy = new SilencingProxy(host.Port);
-            var dialler = new RecordingDialler();
-            using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
-            await host.LoggedAsync("is up (gRPC)", times: 3);
-
-            proxy.GoAwayAndSilence();
-
-            await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
-            await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame came");
-        }
+        public Task Lanes_that_fall_silent_after_a_go_away_are_opened_again() =>
+            AssertLanesReopenAsync(static proxy => proxy.GoAwayAndSilence());
     }
 
     public sealed class OverTcp() : KeepAliveTests(isTcp: true);
@@ -34,21 +21,7 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
     private string Transport => IsTcp ? "TCP" : "gRPC";
 
     [Fact]
-    public async Task Lanes_whose_connections_fall_silent_are_opened_again()
-    {
-        var receiver = new RecordingReceiver();
-        await using NodeHost host = await StartAsync(configure: static options => options.KeepAliveTimeout = TimeSpan.FromSeconds(2));
-        host.Transport.Start(receiver);
-        using var proxy = new SilencingProxy(host.Port);
-        var dialler = new RecordingDialler();
-        using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
-        await host.LoggedAsync($"is up ({Transport})", times: 3);
-
-        proxy.Silence();
-
-        await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
-        await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame arrived");
-    }
+    public Task Lanes_whose_connections_fall_silent_are_opened_again() => AssertLanesReopenAsync(static proxy => proxy.Silence());
 
     /// <summary>HttpClient stops pinging a connection that has passed its pooled lifetime, even while streams use it.</summary>
     [Fact]
@@ -122,5 +95,21 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
 
         using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([2]), default, default).AsTask().WaitAsync(Wait.Limit);
         Assert.Equal([2], reply.Bytes.ToArray());
+    }
+
+    private async Task AssertLanesReopenAsync(Action<SilencingProxy> silence)
+    {
+        var receiver = new RecordingReceiver();
+        await using NodeHost host = await StartAsync(configure: static options => options.KeepAliveTimeout = TimeSpan.FromSeconds(2));
+        host.Transport.Start(receiver);
+        using var proxy = new SilencingProxy(host.Port);
+        var dialler = new RecordingDialler();
+        using IPeerLink link = host.Transport.Connect(proxy.Address, dialler);
+        await host.LoggedAsync($"is up ({Transport})", times: 3);
+
+        silence(proxy);
+
+        await Wait.UntilAsync(() => dialler.Disconnects.Distinct().Count() == 3, "all lanes went down");
+        await Wait.UntilAsync(() => link.TrySend(Lane.Bulk, Frame.Of("entry"u8)) && receiver.Frames(Lane.Bulk).Any(), "a frame arrived");
     }
 }
