@@ -31,7 +31,10 @@ internal static class ObjectCreation
             return null;
 
         int[] carried = [.. Places(slots, static _ => true).Except(computed)];
-        bool needsNoArguments = !isPlain && !constructor.HasAttribute(KnownNames.SerializationConstructor)
+
+        // A record that only reorders its base's arguments keeps its constructor, so that logged commands decode as they always did.
+        bool needsNoArguments = !PlainConstructor.Is(constructor, slots.OfType<ISymbol>(), inAnyOrder: true)
+            && !constructor.HasAttribute(KnownNames.SerializationConstructor)
             && type.InstanceConstructors
                 .Any(candidate => candidate.Parameters.IsEmpty && types.Compilation.IsSymbolAccessibleWithin(candidate, types.Scope))
             && carried.All(place => MemberParser.RoleOf(slots[place]!, types) is not null);

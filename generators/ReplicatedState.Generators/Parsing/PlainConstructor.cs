@@ -13,13 +13,17 @@ namespace ReplicatedState.Generators.Parsing;
 internal static class PlainConstructor
 {
     /// <summary>Returns true only if the source shows it.</summary>
-    public static bool Is(IMethodSymbol constructor, IEnumerable<ISymbol> members)
+    /// <param name="constructor">The constructor.</param>
+    /// <param name="members">The encoded members.</param>
+    /// <param name="inAnyOrder">Whether an argument may end up in another positional member of a base record.</param>
+    public static bool Is(IMethodSymbol constructor, IEnumerable<ISymbol> members, bool inAnyOrder = false)
     {
         if (constructor.Parameters.IsEmpty || ObjectMembers.IsKeyValuePair(constructor.ContainingType))
             return true;
         ISymbol[] kept = [.. members];
         return constructor.Parameters.All(parameter =>
-            kept.FirstOrDefault(member => ObjectParser.Matches(parameter, member)) is { } member && Stores(constructor, parameter, member))
+                kept.FirstOrDefault(member => ObjectParser.Matches(parameter, member)) is { } member
+                && Stores(constructor, parameter, member, inAnyOrder))
             && HasNoOtherCode(constructor);
     }
 
@@ -58,27 +62,28 @@ internal static class PlainConstructor
         _ => null,
     };
 
-    private static bool Stores(IMethodSymbol constructor, IParameterSymbol parameter, ISymbol member)
+    private static bool Stores(IMethodSymbol constructor, IParameterSymbol parameter, ISymbol member, bool inAnyOrder)
     {
         if (SyntaxOf(constructor) is not { } syntax)
             // The source is unknown. Even a record may declare a positional property itself: 'int A { get; } = A + 1'.
             return false;
         if (!SymbolEqualityComparer.Default.Equals(member.ContainingType.OriginalDefinition, constructor.ContainingType.OriginalDefinition))
-            return PassesToBase(constructor, syntax, parameter, member);
+            return PassesToBase(constructor, syntax, parameter, member, inAnyOrder);
         return syntax is TypeDeclarationSyntax
-            ? ((member.IsImplicitlyDeclared || IsPositional(member)) && ObjectParser.Matches(parameter, member))
+            ? ((member.IsImplicitlyDeclared || IsPositional(member)) && (inAnyOrder || ObjectParser.Matches(parameter, member)))
                 || (InitializerOf(member) is IdentifierNameSyntax name && name.Identifier.ValueText == parameter.Name)
             : Assignments(syntax).Any(assignment => NameOf(assignment.Left) == member.Name && NameOf(assignment.Right) == parameter.Name)
                 && (member is not IPropertySymbol { SetMethod: { } setter } || Accessors.IsAutomatic(setter));
     }
 
     /// <summary>Whether the parameter is passed on unchanged to a constructor of the base class that stores it.</summary>
-    private static bool PassesToBase(IMethodSymbol constructor, SyntaxNode syntax, IParameterSymbol parameter, ISymbol member)
+    private static bool PassesToBase(
+        IMethodSymbol constructor, SyntaxNode syntax, IParameterSymbol parameter, ISymbol member, bool inAnyOrder)
     {
         if (BaseCall(constructor, syntax) is not var (called, arguments))
             return false;
         int position = arguments.IndexOf(argument => argument.NameColon is null && NameOf(argument.Expression) == parameter.Name);
-        return position >= 0 && Stores(called, called.Parameters[position], member) && HasNoOtherCode(called);
+        return position >= 0 && Stores(called, called.Parameters[position], member, inAnyOrder) && HasNoOtherCode(called);
     }
 
     private static bool HasNoOtherCode(IMethodSymbol constructor) => SyntaxOf(constructor) switch

@@ -38,4 +38,35 @@ public sealed class BaseConstructorTests
             """;
         Assert.Equal($"{kept}; {kept}", Trial.Run(source));
     }
+
+    /// <summary>RSM0025 warns of such an argument. Its logged commands must still replay with the same result.</summary>
+    [Theory]
+    [InlineData("")]
+    [InlineData("public Refund() : this(\"\", \"\") { }")]
+    public void An_argument_that_reorders_its_base_goes_through_that_constructor(string other)
+    {
+        string source = $$"""
+            public record Transfer(string From, string To);
+            public sealed record Refund(string From, string To) : Transfer(To, From) { {{other}} }
+
+            [ReplicatedStateMachine("bank")]
+            public sealed partial class Bank
+            {
+                [State] private Refund? _last;
+                [Command] public void Keep(Refund refund) => _last = refund;
+                [Query] public string Last() => $"{_last!.From} {_last.To}";
+            }
+
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var bank = new InMemoryBankClient();
+                    bank.KeepAsync(new Refund("a", "b")).AsTask().Wait();
+                    return $"{bank.Machine.Last()}; {Restart.Of(bank.Machine).Last()}";
+                }
+            }
+            """;
+        Assert.Equal("a b; a b", Trial.Run(source));
+    }
 }
