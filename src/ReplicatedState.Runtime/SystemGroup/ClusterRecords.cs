@@ -55,7 +55,8 @@ internal sealed class ClusterRecords : IApplyObserver
         {
             throw new StorageFailedException(
                 $"The snapshot of the system group at {named} is missing, and a newer one is there, so the log is an older copy. "
-                + "Put the right log back, or replace the node.");
+                + "Put the right log back, or replace the node. If nobody has touched the log, a crash has interrupted the installation "
+                + "of the newer snapshot: move that file away.");
         }
     }
 
