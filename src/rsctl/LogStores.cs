@@ -28,7 +28,7 @@ internal static class LogStores
             SharedMapping.Require(directory.Disk, directory.Path);
         return (found ?? type) switch
         {
-            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = true }),
+            "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = found is null }),
             "postgres" => PostgresLogStore.Open(directory, ReadPostgresOptions()),
             _ => ZoneTreeLogStore.Open(directory.Disk, directory.LogPath),
         };

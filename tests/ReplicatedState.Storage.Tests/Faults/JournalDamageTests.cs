@@ -123,6 +123,17 @@ public sealed class JournalDamageTests
     }
 
     [Fact]
+    public void A_run_without_the_option_keeps_the_record_of_the_newest_segment_current()
+    {
+        Fill(10);
+        using (JournalLogStore store = JournalLogStore.Open(_disk, Directory, Options with { RecordsNewestSegment = false }))
+            Append(store, 11, 12);
+        string newest = FileNames()[^1];
+        _disk.FlipBit(newest, offset: 0, bit: 0);
+        Assert.Contains(newest, Assert.Throws<StorageFailedException>(() => Open()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Damage_of_the_last_batch_looks_like_a_torn_end_until_maintenance()
     {
         JournalLogStore store = Open();

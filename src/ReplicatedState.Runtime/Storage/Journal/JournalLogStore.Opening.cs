@@ -29,7 +29,12 @@ public sealed partial class JournalLogStore
         options ??= new JournalLogStoreOptions();
         ArgumentOutOfRangeException.ThrowIfLessThan(options.SegmentBytes, 1);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(options.SegmentBytes, SegmentBytesMax);
-        var store = new JournalLogStore(disk, Path.GetFullPath(directory), options);
+        directory = Path.GetFullPath(directory);
+
+        // Recovery trusts that file, so it must not fall behind.
+        if (disk.FileExists(Path.Combine(directory, NewestSegment.FileName)))
+            options = options with { RecordsNewestSegment = true };
+        var store = new JournalLogStore(disk, directory, options);
         try
         {
             store.Recover();

@@ -21,7 +21,7 @@ public sealed record JournalLogStoreOptions
     /// <summary>
     /// Whether a file names the newest segment, so that its loss is refused. With it, the store also reuses the files of up to two dropped
     /// segments, which need no zeros. <c>storage.type: journal</c> sets it. Default: false, because releases without this option refuse a
-    /// directory with that file.
+    /// directory with that file. Once the file exists, the option is always in effect.
     /// </summary>
     public bool RecordsNewestSegment { get; init; }
 }
