@@ -18,10 +18,7 @@ internal sealed class DirectoryEncryption(
     private const int SpareBytes = 16 * 1024 * 1024;
 
     private readonly IDisk _disk = directory.Disk;
-    private readonly string _copyPath = CopyPathOf(directory);
-
-    /// <summary>Whether an encryption has copied the log aside. It deletes the log's own files before it writes the copy back.</summary>
-    public static bool HasCopyOfLog(DataDirectory directory) => directory.Disk.ListFiles(CopyPathOf(directory)).Count > 0;
+    private readonly string _copyPath = Path.Combine(directory.Path, "raft.copy");
 
     /// <summary>Refuses, before anything is changed, a directory that couldn't be encrypted to its end.</summary>
     /// <exception cref="StorageFailedException">A snapshot is missing or damaged, or the disk lacks the space.</exception>
@@ -81,23 +78,7 @@ internal sealed class DirectoryEncryption(
 
         if (keys.Stage != EncryptionStage.Done)
         {
-            // An empty log in its place would make the node forget its votes.
-            if (_disk.ListFiles(_copyPath).Count == 0)
-                throw new StorageFailedException(
-                    $"The encryption was interrupted, and its copy of the log is missing: {_copyPath}. Put it back, or replace the node. "
-                    + Advice.ReplaceNode);
-            using (ILogStore copy = OpenCopy())
-            {
-                if (keys.Stage == EncryptionStage.CopiedFromFiles)
-                    Empty(directory.LogPath);
-                using ILogStore store = openLogStore(directory);
-                Copy(copy, store, "writing");
-                while (store.Maintain())
-                {
-                    // A database deletes the plain entries below a snapshot in steps.
-                }
-            }
-
+            WriteBack();
             keys.Reach(EncryptionStage.Done);
         }
 
@@ -105,7 +86,43 @@ internal sealed class DirectoryEncryption(
             _disk.DeleteDirectory(_copyPath);
     }
 
-    private static string CopyPathOf(DataDirectory directory) => Path.Combine(directory.Path, "raft.copy");
+    private void WriteBack()
+    {
+        // An empty log in its place would make the node forget its votes.
+        if (_disk.ListFiles(_copyPath).Count == 0)
+            throw Interrupted($"its copy of the log is missing: {_copyPath}");
+        using ILogStore copy = OpenCopy();
+        checkLog(copy);
+        string placeholder = Path.Combine(directory.LogPath, LogStoreType.PlaceholderFile);
+        if (keys.Stage == EncryptionStage.CopiedFromFiles)
+        {
+            // A volume that is mounted later would hide the whole log behind half of one.
+            if (_disk.ListFiles(directory.LogPath).Count == 0)
+                throw Interrupted($"the log's directory is empty, as if its volume wasn't mounted: {directory.LogPath}");
+            if (!_disk.FileExists(placeholder))
+                _disk.Open(placeholder, FileOpenMode.New).Dispose();
+            _disk.SyncDirectory(directory.LogPath);
+            Empty(directory.LogPath);
+        }
+
+        using (ILogStore store = openLogStore(directory))
+        {
+            Copy(copy, store, "writing");
+            while (store.Maintain())
+            {
+                // A database deletes the plain entries below a snapshot in steps.
+            }
+        }
+
+        if (_disk.FileExists(placeholder))
+        {
+            _disk.Delete(placeholder);
+            _disk.SyncDirectory(directory.LogPath);
+        }
+    }
+
+    private static StorageFailedException Interrupted(string what) =>
+        new($"The encryption was interrupted, and {what}. Put it back, or replace the node. {Advice.ReplaceNode}");
 
     private void RequireSpace(string path, long bytes)
     {
@@ -135,16 +152,15 @@ internal sealed class DirectoryEncryption(
         foreach (GroupId group in store.Groups)
         {
             if (store.Load(group).Snapshot.Position is { Index: > 0 } position && !snapshots.Exists(group, position))
-                throw new StorageFailedException(
-                    $"The encryption was interrupted, and the snapshot of group {group} at {position} is missing in "
-                    + $"{directory.SnapshotPath}. Put it back, or replace the node. {Advice.ReplaceNode}");
+                throw Interrupted($"the snapshot of group {group} at {position} is missing in {directory.SnapshotPath}");
         }
     }
 
     /// <summary>Another store may need its files to find its database.</summary>
     private bool IsEmbedded() => LogStoreType.Of(directory) is "zonetree" or "journal";
 
-    private JournalLogStore OpenCopy() => JournalLogStore.Open(_disk, _copyPath, new JournalLogStoreOptions { ZeroFillBytes = 64 * 1024 });
+    private JournalLogStore OpenCopy() =>
+        JournalLogStore.Open(_disk, _copyPath, new JournalLogStoreOptions { ZeroFillBytes = 64 * 1024, RecordsNewestSegment = true });
 
     private void Copy(ILogStore from, ILogStore to, string work)
     {
@@ -210,12 +226,12 @@ internal sealed class DirectoryEncryption(
         _disk.Publish(aside, path);
     }
 
-    /// <summary>The directory itself stays, because it may be a link or a volume.</summary>
+    /// <summary>The directory itself stays, because it may be a link or a volume. So does its placeholder.</summary>
     private void Empty(string path)
     {
         if (!_disk.DirectoryExists(path))
             return;
-        foreach (string name in _disk.ListFiles(path))
+        foreach (string name in _disk.ListFiles(path).Except([LogStoreType.PlaceholderFile]))
             _disk.Delete(Path.Combine(path, name));
         foreach (string name in _disk.ListDirectories(path).Except(["lost+found"]))
         {

@@ -1,4 +1,3 @@
-using ReplicatedState.Runtime.Encryption;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.Runtime.Formation;
@@ -11,7 +10,6 @@ internal static class MissingLog
     public static void RefuseWithoutFiles(DataDirectory directory, string missing)
     {
         if (directory.Disk.ListFiles(directory.LogPath).Count == 0
-            && !DirectoryEncryption.HasCopyOfLog(directory)
             && directory.ReadIdentity() is { ClusterGuid: { } cluster, AwaitsLog: false })
             throw Refusal(directory, cluster, $"Put {missing} back.");
     }

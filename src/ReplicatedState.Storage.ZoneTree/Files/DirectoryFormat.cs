@@ -31,7 +31,7 @@ internal static class DirectoryFormat
             return;
         }
 
-        if (disk.ListFiles(directory).Any(name => name != MarkerName + ".new")
+        if (disk.ListFiles(directory).Any(static name => name is not (MarkerName + ".new" or LogStoreType.PlaceholderFile))
             || disk.ListDirectories(directory).Any(static name => name != "lost+found"))
             throw Foreign(directory, $"it has no {MarkerName} file");
         disk.Replace(marker, Encoding.UTF8.GetBytes(Content));

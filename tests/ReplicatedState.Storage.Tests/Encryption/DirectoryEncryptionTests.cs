@@ -93,6 +93,34 @@ public sealed class DirectoryEncryptionTests
         Assert.Equal(expected, Start(disk, "journal", First));
     }
 
+    [Theory]
+    [InlineData("journal", "/data/raft", "as if its volume wasn't mounted")]
+    [InlineData("zonetree", "/data/raft", "as if its volume wasn't mounted")]
+    [InlineData("journal", "/data/raft.copy", "its copy of the log is missing")]
+    public void An_interrupted_write_back_waits_for_a_missing_directory(string store, string folder, string cause)
+    {
+        (SimulatedDisk disk, string expected) = InterruptedInWriteBack(store);
+        MoveFiles(disk, folder, "/unmounted");
+
+        Assert.Contains(cause, Assert.Throws<StorageFailedException>(() => Start(disk, store, First)).Message);
+
+        MoveFiles(disk, "/unmounted", folder);
+        Assert.Equal(expected, Start(disk, store, First));
+        Assert.False(disk.FileExists($"/data/raft/{LogStoreType.PlaceholderFile}"));
+    }
+
+    [Fact]
+    public void An_interrupted_write_back_refuses_a_copy_whose_segment_was_emptied()
+    {
+        (SimulatedDisk disk, _) = InterruptedInWriteBack("journal");
+        string segment = $"/data/raft.copy/{disk.ListFiles("/data/raft.copy").Single(static name => name.EndsWith(".journal"))}";
+        IReadOnlyList<string> log = disk.ListFiles("/data/raft");
+        disk.Replace(segment, []);
+
+        Assert.Contains(segment, Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
+        Assert.Equal(log, disk.ListFiles("/data/raft"));
+    }
+
     [Fact]
     public void What_a_check_of_the_snapshots_volume_has_found_is_left_alone()
     {
@@ -147,6 +175,34 @@ public sealed class DirectoryEncryptionTests
             byte[] payload = new byte[bytes];
             random.NextBytes(payload);
             return new Entry((ulong)index, 2, EntryKind.Command, index, Payload.Of(payload));
+        }
+    }
+
+    /// <summary>The power fails just after the copy of the log is complete.</summary>
+    private static (SimulatedDisk Disk, string Expected) InterruptedInWriteBack(string store)
+    {
+        SimulatedDisk plain = Filled(store);
+        string expected = Start(plain, store);
+        for (int at = 1; ; at++)
+        {
+            SimulatedDisk disk = plain.Copy((ulong)at);
+            disk.CutPowerAt = disk.Operations + at;
+            Assert.NotNull(Record.Exception(() => Start(disk, store, First)));
+            disk.CutPowerAt = null;
+            disk.PowerOn();
+            if (KeyRing.Read(disk, "/data/keys", Identity.RaftId, [First], new SeededRandom(1))?.Stage == EncryptionStage.CopiedFromFiles)
+                return (disk, expected);
+        }
+    }
+
+    private static void MoveFiles(SimulatedDisk disk, string from, string to)
+    {
+        disk.CreateDirectory(to);
+        foreach (string name in disk.ListFiles(from))
+        {
+            using (IStorageFile file = disk.Open($"{from}/{name}", FileOpenMode.Existing))
+                disk.Replace($"{to}/{name}", [.. file.Pieces().SelectMany(static piece => piece.ToArray())]);
+            disk.Delete($"{from}/{name}");
         }
     }
 

@@ -19,7 +19,7 @@ internal sealed class JournalFiles
             throw Foreign(stray);
         foreach (string name in disk.ListFiles(directory))
         {
-            if (name.StartsWith(NewestSegment.FileName, StringComparison.Ordinal))
+            if (name.StartsWith(NewestSegment.FileName, StringComparison.Ordinal) || name == LogStoreType.PlaceholderFile)
                 continue;
             if (!JournalSegment.TryParseName(name, out ulong number))
                 throw Foreign(name);

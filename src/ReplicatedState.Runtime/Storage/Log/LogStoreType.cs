@@ -6,6 +6,12 @@ public static class LogStoreType
     /// <summary>The only file in the log directory of a node whose log is in PostgreSQL.</summary>
     internal const string PostgresFile = "POSTGRES";
 
+    /// <summary>
+    /// Stays in the log directory while an encryption replaces the other files, so that an empty directory always means a lost log. The
+    /// stores ignore it.
+    /// </summary>
+    internal const string PlaceholderFile = "ENCRYPTING";
+
     /// <summary>Returns <c>zonetree</c>, <c>journal</c> or <c>postgres</c>; null if the directory has no log of theirs.</summary>
     public static string? Of(DataDirectory directory)
     {
