@@ -52,7 +52,7 @@ internal sealed class SetterEffects(TypeModel type, EquatableArray<TypeModel> ty
 
         // 'Priority.Low' may name the type of the member 'Priority', and not the member.
         bool isNamedLikeType = type.Members[other].TypeName.TrimEnd('?').Split('.', ':').Last() == name;
-        if (isSent && isInitializer && !hasValue && !isNamedLikeType && uses.Any(IsRead))
+        if (isSent && isInitializer && !hasValue && uses.Any(use => IsRead(use) && !(isNamedLikeType && MayNameType(use))))
             return ($"reads '{name}', which a caller's object gets only afterwards", DeclareAlike);
         return null;
     }
@@ -78,6 +78,9 @@ internal sealed class SetterEffects(TypeModel type, EquatableArray<TypeModel> ty
         SyntaxKind.AddAssignmentExpression or SyntaxKind.SubtractAssignmentExpression => IsAssigned(use),
         _ => false,
     };
+
+    private static bool MayNameType(ExpressionSyntax use) => use is IdentifierNameSyntax
+        && (SyntaxFacts.IsInTypeOnlyContext(use) || use.Parent is MemberAccessExpressionSyntax or ConstantPatternSyntax);
 
     private static bool IsAssigned(ExpressionSyntax use) =>
         use.Parent is AssignmentExpressionSyntax { Parent: not InitializerExpressionSyntax } assignment && assignment.Left == use;

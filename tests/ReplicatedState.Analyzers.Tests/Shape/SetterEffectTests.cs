@@ -38,6 +38,17 @@ public sealed class SetterEffectTests
         $"{Sent}{Thing}public int Capacity {{ get; set; }} {property} }}");
 
     [Theory]
+    [InlineData("Address")]
+    [InlineData("this.Address")]
+    public Task A_read_of_a_member_that_is_named_like_its_type_is_reported(string read) => Diagnosis.ReportsAsync(
+        new RepeatedChangeAnalyzer(),
+        "RSM0025",
+        "The setter of 'Thing.Billing' reads 'Address', which a caller's object gets only afterwards; "
+        + "declare both with 'init', or both with a plain 'set'",
+        $"{Sent}public sealed record Address(string City); {Thing}public Address? Address {{ get; set; }} "
+        + $"public Address? Billing {{ get; ⟦init => field = value ?? {read};⟧ }} }}");
+
+    [Theory]
     [InlineData(Saved + History + "public int N { get; set { field = value; History.Add(value); } } }")]
     [InlineData(Sent + History + "public int N { get; set { field = value; History.Clear(); History.Add(value); } } }")]
     [InlineData(Sent + History + "public int N { get; set { field = value; if (!History.Contains(value)) History.Add(value); } } }")]
@@ -53,6 +64,9 @@ public sealed class SetterEffectTests
         Sent + "public class Doc { public virtual int N { get; set; } public int Revision { get; set; } } "
         + Override + "set { base.N = value; Revision++; } } }")]
     [InlineData(Sent + Thing + "public int Max { get; set; } public string? Of { get; init => field = value ?? nameof(Max); } }")]
+    [InlineData(
+        Sent + "public enum Priority { None, Low } " + Thing + "public Priority Priority { get; set; } public int Rank { get; "
+        + "init => field = Enum.IsDefined<Priority>((Priority)value) && Enum.IsDefined(typeof(Priority), value) ? value : 0; } }")]
     [InlineData(
         Sent + "public enum Priority { None, Low } " + Thing + "public Priority Priority { get; set; } "
         + "public Priority Fallback { get; init => field = value == Priority.None ? Priority.Low : value; } }")]
