@@ -83,14 +83,12 @@ internal sealed class GroupParts
         var queue = new CommandQueue(node, Core, Apply, CatchingUp, window, Lag, services.Admission, Completions);
         Proposals = new Proposals(
             node,
-            group,
             Core,
             Machine,
-            versions,
             space,
             Reports,
             services.Memory,
-            new CommandLimit(node, services.Handshake.Heard),
+            new CommandChecks(group, Core, Machine, versions, new CommandLimit(node, services.Handshake.Heard), Completions),
             Payloads,
             queue,
             window,

@@ -1,11 +1,9 @@
 using System.Runtime.InteropServices;
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Space;
-using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Telemetry;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -15,14 +13,12 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class Proposals(
     NodeContext node,
-    ClusterGroup group,
     RaftCore core,
     GroupMachineSlot machine,
-    GroupVersions versions,
     DiskSpace space,
     MemberReports reports,
     MemoryBudget memory,
-    CommandLimit limit,
+    CommandChecks checks,
     PayloadWriter payloads,
     CommandQueue queue,
     CommitWindow window,
@@ -49,13 +45,8 @@ internal sealed class Proposals(
         _pause.Add(request.Payload.Length);
         if (core.Role == RaftRole.Leader && waiters.TryJoin(request, core.Status.HardState.Term))
             request.ReleasePayload();
-        else if (IsWindowFull(request))
-            completions.Refuse(
-                request,
-                ReplyStatus.Overloaded,
-                $"Session {request.Session} has too many calls under way; its client acknowledges some first, or opens another session.");
-        else if (AreKeysFull(request))
-            completions.Refuse(request, ReplyStatus.Overloaded, ReplicatedReply.HistoryFull);
+        else if (checks.LackOfRoom(request) is { } lack)
+            completions.Refuse(request, ReplyStatus.Overloaded, lack);
         else
             _arrived.Add(request);
     }
@@ -99,8 +90,8 @@ internal sealed class Proposals(
             queue.Exchange(_arrived);
         if (leads && _arrived.Count > 0)
         {
-            RefuseCommandsAhead();
-            RefuseLongCommands();
+            checks.RefuseCommandsAhead(_arrived);
+            checks.RefuseLongCommands(_arrived);
         }
 
         int from = 0;
@@ -182,64 +173,6 @@ internal sealed class Proposals(
         foreach (NodeRequest request in _arrived)
             completions.Refuse(request, status, why);
         _arrived.Clear();
-    }
-
-    /// <summary>Whether the command's session has too many calls under way. Apply would refuse the command, so it gets no entry.</summary>
-    /// <remarks>The first unacknowledged command gets one: it can't wait for earlier ones, and needs apply's final refusal.</remarks>
-    private bool IsWindowFull(NodeRequest request) =>
-        request.Session != 0
-        && request.Sequence - 1 != request.AcknowledgedUpTo
-        && request.Kind == RequestKind.Command
-        && machine.Machine is { } current
-        && current.IsWindowFull(request.Session, request.Sequence, request.AcknowledgedUpTo);
-
-    /// <summary>Whether apply would refuse the command's new idempotency key. Each retry would otherwise be replicated in vain.</summary>
-    private bool AreKeysFull(NodeRequest request) =>
-        request is { IdempotencyKey.IsEmpty: false, Session: 0, Kind: RequestKind.Command }
-        && core.Role == RaftRole.Leader
-        && machine.Machine is { } current
-        && current.LacksRoomFor(request.IdempotencyKey.Span);
-
-    /// <summary>
-    /// Refuses commands of a version that isn't in effect. The cluster may still contain binaries that don't know them, so they must not
-    /// enter the log.
-    /// </summary>
-    private void RefuseCommandsAhead()
-    {
-        int version = versions.InEffect.Machine;
-        int kept = 0;
-        for (int at = 0; at < _arrived.Count; at++)
-        {
-            // A refused call is back in its pool, and must not be read again.
-            NodeRequest request = _arrived[at];
-            if (request.Kind != RequestKind.Command || request.Since <= version)
-                _arrived[kept++] = request;
-            else if (request.Since <= versions.Ordered)
-                completions.Refuse(
-                    request, ReplyStatus.Overloaded, $"Version {versions.Ordered} of the machine '{group.Machine}' is being activated.");
-            else
-                completions.Refuse(request, ReplyStatus.UnknownCommand, NotInEffect(request.Since, version));
-        }
-
-        _arrived.RemoveRange(kept, _arrived.Count - kept);
-    }
-
-    private string NotInEffect(int since, int version) =>
-        $"The command, or an argument of it, came with version {since} of the machine '{group.Machine}', "
-        + $"and version {version} is in effect: an operator activates it once every node has a binary that knows it.";
-
-    /// <summary>Refuses commands that are too long for one of the members, before they enter the log.</summary>
-    private void RefuseLongCommands()
-    {
-        limit.Update(core.Status.Configuration);
-        for (int at = _arrived.Count - 1; at >= 0; at--)
-        {
-            int bytes = _arrived[at].Payload.Length;
-            if (bytes <= limit.BytesMax)
-                continue;
-            completions.Refuse(_arrived[at], ReplyStatus.PayloadTooLarge, limit.Refusal(bytes));
-            _arrived.RemoveAt(at);
-        }
     }
 
     /// <summary>The core takes or refuses a batch as a whole. So a large command goes alone, and small ones still get in.</summary>

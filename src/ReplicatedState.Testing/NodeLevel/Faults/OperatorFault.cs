@@ -16,7 +16,7 @@ internal sealed class OperatorFault : NodeFault
     private readonly HashSet<SimulatedStation> _members = [];
     private readonly HashSet<SimulatedStation> _learners = [];
     private readonly List<SimulatedOrder> _others = [];
-    private readonly Dictionary<RaftId, (int Station, int Disk)> _owners = [];
+    private readonly MembershipChecks _checks = new();
     private AdministrationAction? _change;
     private SimulatedStation? _subject;
     private SimulatedOrder? _order;
@@ -53,7 +53,7 @@ internal sealed class OperatorFault : NodeFault
             return true;
         CheckOrder();
         _others.RemoveAll(order => order.Outcome is not null || order.IsLost);
-        return _change is null && _others.Count == 0 && (!MayChangeMembers || IsMembershipSettled());
+        return _change is null && _others.Count == 0 && (!MayChangeMembers || MembershipChecks.IsSettled(_members, _learners));
     }
 
     public override string Describe() => _change is null ? "" : $"operators wait for {_change} n{_subject!.Number + 1}: {_order}";
@@ -71,7 +71,7 @@ internal sealed class OperatorFault : NodeFault
     private void CheckOrder()
     {
         long nowUs = Simulation.Clock.NowUs;
-        CheckIds();
+        _checks.CheckIds(Simulation.Stations);
         foreach (SimulatedOrder other in _others)
             other.MustEndOnce(nowUs, GraceUs);
         if (_change is null)
@@ -83,20 +83,6 @@ internal sealed class OperatorFault : NodeFault
             Conclude(outcome);
         else if (_order.IsLost)
             ResendOrder();
-    }
-
-    /// <summary>Checks that an id belongs to one data directory forever.</summary>
-    private void CheckIds()
-    {
-        foreach (SimulatedStation station in Simulation.Stations)
-        {
-            if (station.Node?.Status.Identity is not { } identity || identity.RaftId.IsNone)
-                continue;
-            (int, int) owner = (station.Number, station.Wipes);
-            if (!_owners.TryAdd(identity.RaftId, owner) && _owners[identity.RaftId] != owner)
-                throw new SimulationViolationException(
-                    "identity", $"n{station.Number + 1} has the id {identity.RaftId}, which another data directory had");
-        }
     }
 
     private void BeginChange()
@@ -293,35 +279,5 @@ internal sealed class OperatorFault : NodeFault
         _others.Add(Send(
             asked,
             new AdministrationOrder(AdministrationAction.TransferLeadership) { Group = group, Member = target, TimeoutMs = TimeoutMs }));
-    }
-
-    /// <summary>Whether every group of every member has the members that the operators expect, and no change in progress.</summary>
-    private bool IsMembershipSettled()
-    {
-        foreach (SimulatedStation station in _members)
-        {
-            if (station.Node?.Status.Identity is null)
-                return false;
-        }
-
-        RaftId[] members = [.. _members.Select(station => station.Node!.Status.Identity!.RaftId).Order()];
-        RaftId[] learners = [.. _learners.Select(station => station.Node!.Status.Identity!.RaftId).Order()];
-        foreach (SimulatedStation station in _members)
-        {
-            IReadOnlyList<GroupStatus> groups = station.Node!.Status.Groups;
-            if (groups.Count < 2)
-                return false;
-            foreach (GroupStatus group in groups)
-            {
-                Configuration configuration = group.CommittedConfiguration;
-                bool isSettled = !configuration.IsJoint && configuration.Equals(group.Configuration)
-                    && configuration.Members().AsEnumerable().Order().SequenceEqual(members)
-                    && configuration.Learners.AsEnumerable().Order().SequenceEqual(learners);
-                if (!isSettled)
-                    return false;
-            }
-        }
-
-        return true;
     }
 }
