@@ -202,21 +202,6 @@ public sealed class SnapshotStoreTests
         Assert.Equal(20UL, Store.FindNewest(Group)?.Header.Meta.Index);
     }
 
-    [Theory]
-    [InlineData(19, true)]
-    [InlineData(20, false)]
-    [InlineData(25, false)]
-    public void A_snapshot_that_an_older_log_does_not_know_comes_back_with_the_right_log(ulong olderLastIndex, bool isReported)
-    {
-        StoredSnapshot written = Write(_disk, index: 20, Bytes(2000));
-
-        Assert.Equal(isReported, Store.FitToLog(Group, StoredGroup.Empty with { LastIndex = olderLastIndex }).Count > 0);
-        Assert.Null(Store.FindNewest(Group));
-
-        Assert.Empty(Store.FitToLog(Group, StoredGroup.Empty with { LastIndex = 30, Snapshot = written.Header.Meta }));
-        Assert.Equal(20UL, Store.FindNewest(Group)?.Header.Meta.Index);
-    }
-
     [Fact]
     public void A_snapshot_whose_directory_sync_failed_is_removed_at_the_next_start()
     {

@@ -196,25 +196,26 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     }
 
     /// <summary>
-    /// <see cref="RemoveUnfinished"/>, but a newer snapshot is only set aside. Either the node stopped before it recorded the file, or the
-    /// log is an older copy. If the right log comes back, so does its snapshot.
+    /// <see cref="RemoveUnfinished"/>, but a snapshot beyond the log's end is only set aside. Either a crash interrupted its installation,
+    /// or the log is an older copy. If the right log comes back, so does its snapshot.
     /// </summary>
-    /// <returns>The paths of those set aside that lie beyond the log's end. An ordinary stop can leave the others.</returns>
+    /// <remarks>An ordinary stop can leave an unrecorded file within the log. If that stayed, the next snapshot might not fit.</remarks>
+    /// <returns>The paths of the files that are set aside.</returns>
     internal IReadOnlyList<string> FitToLog(GroupId group, StoredGroup log)
     {
         string known = PathOf(group, log.Snapshot.Position);
         bool comesBack = !disk.FileExists(known) && disk.FileExists(known + AsideSuffix);
         if (comesBack)
             disk.Rename(known + AsideSuffix, known);
-        string[] newer = FitsLog(group, log.Snapshot.Position)
-            ? [.. Files(group).Where(file => file.Position.Index > log.Snapshot.Index).Select(file => file.Path)]
+        string[] beyond = FitsLog(group, log.Snapshot.Position)
+            ? [.. Files(group).Where(file => file.Position.Index > Math.Max(log.LastIndex, log.Snapshot.Index)).Select(file => file.Path)]
             : [];
-        foreach (string path in newer)
+        foreach (string path in beyond)
             disk.Rename(path, path + AsideSuffix);
-        if (comesBack || newer.Length > 0)
+        if (comesBack || beyond.Length > 0)
             disk.SyncDirectory(DirectoryOf(group));
         RemoveUnfinished(group, log.Snapshot.Position);
-        return [.. Files(group, AsideSuffix).Where(file => file.Position.Index > log.LastIndex).Select(static file => file.Path)];
+        return [.. Files(group, AsideSuffix).Select(static file => file.Path)];
     }
 
     private bool FitsLog(GroupId group, LogPosition known) => known.Index == 0 || disk.FileExists(PathOf(group, known));
