@@ -92,7 +92,7 @@ internal sealed class DirectoryEncryption(
         if (_disk.ListFiles(_copyPath).Count == 0)
             throw Interrupted($"its copy of the log is missing: {_copyPath}");
         using ILogStore copy = OpenCopy();
-        checkLog(copy);
+        RequireLogIn(copy);
         string placeholder = Path.Combine(directory.LogPath, LogStoreType.PlaceholderFile);
         if (keys.Stage == EncryptionStage.CopiedFromFiles)
         {
@@ -118,6 +118,19 @@ internal sealed class DirectoryEncryption(
         {
             _disk.Delete(placeholder);
             _disk.SyncDirectory(directory.LogPath);
+        }
+    }
+
+    private void RequireLogIn(ILogStore copy)
+    {
+        try
+        {
+            checkLog(copy);
+        }
+        catch (StorageFailedException) when (copy.Groups.Count == 0)
+        {
+            // The check's own message would blame the log's directory.
+            throw Interrupted($"its copy of the log is empty: {_copyPath}");
         }
     }
 

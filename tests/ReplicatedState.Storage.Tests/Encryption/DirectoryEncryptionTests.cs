@@ -109,15 +109,19 @@ public sealed class DirectoryEncryptionTests
         Assert.False(disk.FileExists($"/data/raft/{LogStoreType.PlaceholderFile}"));
     }
 
-    [Fact]
-    public void An_interrupted_write_back_refuses_a_copy_whose_segment_was_emptied()
+    [Theory]
+    [InlineData(false, "is missing or its start is damaged")]
+    [InlineData(true, "its copy of the log is empty")]
+    public void An_interrupted_write_back_refuses_a_copy_whose_segment_was_emptied(bool isAlone, string cause)
     {
         (SimulatedDisk disk, _) = InterruptedInWriteBack("journal");
         string segment = $"/data/raft.copy/{disk.ListFiles("/data/raft.copy").Single(static name => name.EndsWith(".journal"))}";
         IReadOnlyList<string> log = disk.ListFiles("/data/raft");
         disk.Replace(segment, []);
+        if (isAlone)
+            disk.Delete($"/data/raft.copy/{NewestSegment.FileName}");
 
-        Assert.Contains(segment, Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
+        Assert.Contains(cause, Assert.Throws<StorageFailedException>(() => Start(disk, "journal", First)).Message);
         Assert.Equal(log, disk.ListFiles("/data/raft"));
     }
 
@@ -249,7 +253,7 @@ public sealed class DirectoryEncryptionTests
     {
         using var directory = DataDirectory.Open(disk, "/data");
         var protection = DataProtection.Start(
-            directory, directory.ReadIdentity()!, keys, _ => Open(disk, kind), static _ => { }, new SeededRandom((ulong)disk.Operations),
+            directory, directory.ReadIdentity()!, keys, _ => Open(disk, kind), RefuseEmpty, new SeededRandom((ulong)disk.Operations),
             new EncryptionLog(NullLogger.Instance));
         using ILogStore store = protection.Over(Open(disk, kind));
         var snapshots = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
@@ -260,6 +264,12 @@ public sealed class DirectoryEncryptionTests
             return $"{group} {hardState} {meta} {file} " + string.Concat(store.Range(group, meta.Index, last)
                 .Select(static entry => $"{entry} {entry.LogTimeMs} {Encoding.ASCII.GetString(entry.Payload.Span)}"));
         }));
+    }
+
+    private static void RefuseEmpty(ILogStore store)
+    {
+        if (store.Groups.Count == 0)
+            throw new StorageFailedException("The log is missing.");
     }
 
     private static bool HasSecret(SimulatedDisk disk, string folder) =>
