@@ -137,7 +137,14 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             }
         }
 
-        return null;
+        // A backup with a short log, or with none, may lie between two whose logs meet.
+        int before = Array.FindLastIndex(backups, IsAfter);
+        return before >= 0 && backups[(before + 1)..].FirstOrDefault(later => Meets(later.Summary!, backups[before].Summary!)) is { } met
+            ? [backups[before], met]
+            : null;
+
+        bool Meets(BackupSummary later, BackupSummary earlier) =>
+            later.Epoch == earlier.Epoch && WhyOutside(later.After(earlier)) is null && IsWhole(later);
 
         // A backup claims the moments up to its node's clock. If another one shows that this clock was ahead, it ends at its last entry.
         bool IsWhole(BackupSummary backup)

@@ -63,9 +63,31 @@ public sealed class BackupChoiceTests
         Assert.Equal("after", Assert.Single(new RestorePoint(800_000).Choose(folder)).Name);
     }
 
-    private static ListedBackup Saved(string name, long first, long last, long? savedAt = null, uint? epoch = 0)
+    [Theory]
+    [InlineData(150, 150)]
+    [InlineData(140, 160)]
+    public void A_backup_with_a_short_log_does_not_hide_the_points_between_its_neighbours(long first, long last)
     {
-        SavedRange range = new(1, "kv", (ulong)first, first * 1000, (ulong)last, last * 1000);
+        ListedBackup[] folder = [Saved("a", 1, 100), Saved("short", first, last), Saved("c", 150, 200, trailing: 150)];
+
+        Assert.All(
+            (RestorePoint[])[new(Index: 120), new(120_000)],
+            point => Assert.Equal(["a", "c"], point.Choose(folder).Select(static backup => backup.Name)));
+    }
+
+    [Theory]
+    [InlineData(49, 0)]
+    [InlineData(150, 1)]
+    public void Distant_backups_are_not_joined_over_a_gap_or_a_forced_recovery(ulong trailing, uint epoch)
+    {
+        ListedBackup[] folder = [Saved("a", 1, 100), Saved("short", 150, 150), Saved("c", 150, 200, epoch: epoch, trailing: trailing)];
+
+        Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(Index: 120).Choose(folder));
+    }
+
+    private static ListedBackup Saved(string name, long first, long last, long? savedAt = null, uint? epoch = 0, ulong trailing = 0)
+    {
+        SavedRange range = new(1, "kv", (ulong)first, first * 1000, (ulong)last, last * 1000) { Trailing = trailing };
         var summary = new BackupSummary(Guid.Empty, "", "n1", (savedAt ?? last) * 1000, false, null, [range]) { Epoch = epoch };
         return new ListedBackup(name, 0, summary, null);
     }
