@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
@@ -218,6 +219,26 @@ public sealed class ReadModeTests
 
         Assert.Equal(ReplyStatus.NotLeader, call.Status);
         cluster.AssertAllCallsEnded();
+    }
+
+    [Theory]
+    [InlineData(true, 300)]
+    [InlineData(false, 5300)]
+    public void A_follower_that_gets_no_entries_sends_watches_to_the_leader_before_their_deadline(bool isFromNow, long withinMs)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        cluster.Network.Judge = (_, to, lane, _) =>
+            to == follower.Address && lane == Transport.Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
+        Add(cluster, 5);
+        Task<ulong> ownState = ReadBarrier.PassAsync(follower.Running!, TestCluster.Machine, long.MaxValue);
+
+        TestCall watch = follower.Watch(
+            Tally.TextEvent, isFromNow ? EventPosition.Now : EventPosition.First, cluster.Clock.MonotonicMs + 10_000);
+        cluster.RunUntil(() => watch.IsComplete, withinMs);
+
+        Assert.Equal((ReplyStatus.NotLeader, cluster.Leader.Name), (watch.Status, watch.LeaderName));
+        Assert.False(ownState.IsCompleted);
     }
 
     [Fact]

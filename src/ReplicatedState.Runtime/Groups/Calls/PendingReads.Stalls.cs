@@ -29,7 +29,7 @@ internal sealed partial class PendingReads
 
     private static bool IsBeyond(ReadBatch batch, ulong applied) => batch.Confirmed is not null && !batch.IsReady(applied);
 
-    /// <summary>Watches stay: a backup or a migration's trial waits with one for this node's own state.</summary>
+    /// <summary>Watches go too, except those with which a backup or a migration's trial waits for this node's own state.</summary>
     private void RedirectBeyond(ulong applied)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
@@ -39,7 +39,7 @@ internal sealed partial class PendingReads
                 continue;
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {
-                if (batch.Queries[i] is not { Kind: RequestKind.Query } query)
+                if (batch.Queries[i] is not { IsBoundToReplica: false } query)
                     continue;
                 batch.Queries.RemoveAt(i);
                 completions.NotLeader(query);
