@@ -31,6 +31,23 @@ public sealed class LostEntryLaneTests
     }
 
     [Fact]
+    public void A_leader_that_was_paused_does_not_blame_its_followers()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        cluster.Network.Judge = static (_, _, _, _) => FrameFate.Lost;
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(20);
+
+        leader.Actors.Hold(static _ => true);
+        cluster.RunFor(10 * TimeoutMs);
+        leader.Actors.Release();
+        cluster.RunFor(TimeoutMs);
+
+        Assert.Equal(0, leader.Log.Count(Warning));
+    }
+
+    [Fact]
     public void A_short_starvation_during_a_standstill_ends_no_leadership()
     {
         TestCluster cluster = TestCluster.Formed(3);

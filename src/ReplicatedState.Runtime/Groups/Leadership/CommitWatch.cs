@@ -15,6 +15,7 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
     private const int ElectionTimeouts = 3;
     private const long WaiverMs = 10 * 60_000;
     private ulong _commit;
+    private long _lookedAtMs;
     private long _sinceMs;
     private long _brokenSinceMs;
     private long _starvedSinceMs;
@@ -30,7 +31,12 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
         if (!node.IsStarved)
             _starvedSinceMs = nowMs;
         CoreStatus status = core.Status;
-        if (status.Role != RaftRole.Leader || status.HardState.Commit != _commit || status.Durable.Index <= _commit)
+        int timeoutMs = node.Options.Raft.ElectionTimeoutMaxMs;
+
+        // A pause of this process says nothing about the followers.
+        bool wasPaused = nowMs - _lookedAtMs >= timeoutMs;
+        _lookedAtMs = nowMs;
+        if (wasPaused || status.Role != RaftRole.Leader || status.HardState.Commit != _commit || status.Durable.Index <= _commit)
         {
             (_commit, _sinceMs, _brokenSinceMs, _hasWarned) = (status.HardState.Commit, nowMs, nowMs, false);
             return;
@@ -39,7 +45,6 @@ internal sealed class CommitWatch(NodeContext node, ClusterGroup group, RaftCore
         Peer? broken = WithBrokenEntryLane(status.Configuration);
         if (broken is null)
             _brokenSinceMs = nowMs;
-        int timeoutMs = node.Options.Raft.ElectionTimeoutMaxMs;
         if (nowMs - _sinceMs < ElectionTimeouts * timeoutMs)
             return;
         if (!_hasWarned)
