@@ -36,6 +36,8 @@ internal sealed partial class CallStream
             if (_unconfirmedMembers is { } members && Refusal.IsResult(reply.Status) && reply.Index != 0
                 && fields.Body.Length <= ClientProtocol.ResultWithMembersMax)
                 NoteMembers(members, isConfirmed: true);
+            if (_isToUnjoinedNode && Refusal.IsResult(reply.Status))
+                _hasNodeJoined = true;
             PendingReply? pending;
             bool mayRetire;
             lock (_gate)

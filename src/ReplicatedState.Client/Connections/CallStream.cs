@@ -34,6 +34,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     private volatile bool _isNodeUnavailable;
     private volatile bool _isMisdirected;
     private volatile bool _isToUnjoinedNode;
+    private volatile bool _hasNodeJoined;
 
     /// <param name="time">The clock for deadlines.</param>
     /// <param name="resultSizeMax">The maximum size of a result that this process accepts, in bytes.</param>
@@ -90,6 +91,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <summary>Whether the node had no cluster when the stream opened.</summary>
     public bool IsToUnjoinedNode => _isToUnjoinedNode;
+
+    /// <summary>Whether such a node has given a result since, so that it has a cluster.</summary>
+    public bool HasNodeJoined => _hasNodeJoined;
 
     /// <summary><see cref="ClusterPin.Moves"/> when the stream was created.</summary>
     public int Moves { get; init; }

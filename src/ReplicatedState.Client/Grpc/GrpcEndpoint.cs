@@ -169,10 +169,13 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
     }
 
-    /// <summary>A node names its cluster only when a stream opens, so a stream to a node without one is soon opened again.</summary>
+    /// <summary>
+    /// A node names its cluster only when a stream opens, so a stream to a node without one is soon opened again. After a result that can't
+    /// wait: the client would take its session into whichever cluster it finds first.
+    /// </summary>
     private bool IsOutdated(CallStream stream) => _time.GetTimestamp() >= _renewAt
         || stream.Moves != _cluster.Moves
-        || (stream.IsToUnjoinedNode && _time.GetElapsedTime(_dialledAt) >= RedialInterval);
+        || (stream.IsToUnjoinedNode && (stream.HasNodeJoined || _time.GetElapsedTime(_dialledAt) >= RedialInterval));
 
     private bool NeedsAnotherNode(CallStream stream) =>
         (stream.IsMisdirected || (stream.IsNodeUnavailable && (stream.IsThroughGateway || _connections.Choice is { HasSeveral: true })))

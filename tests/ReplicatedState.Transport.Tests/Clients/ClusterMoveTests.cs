@@ -282,6 +282,33 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_session_from_a_node_that_has_only_just_joined_is_not_taken_into_the_next_cluster()
+    {
+        ScriptedNode joining = new(static (node, request) =>
+        {
+            node.Identity = node.Identity! with { ClusterGuid = Own };
+            ScriptedNode.Answer(request, index: 3);
+        })
+        {
+            Identity = Node(null).Identity,
+        };
+        ScriptedNode successor = Node(Other, epoch: 1, session: 9);
+        NodeHost first = await StartAsync(joining);
+        using var loggers = new LoggerFactory([first.Log]);
+        await using var client = new ReplicatedStateClient(new() { Endpoints = { first.Address } }, loggers);
+        await CommandAsync(client);
+        await StopAsync(first);
+        await StartAsync(successor, first.Port);
+
+        // The command may be sent before the client notices that the first node has stopped.
+        Exception? lost = await Record.ExceptionAsync(() => CommandAsync(client));
+        await CommandAsync(client);
+
+        Assert.True(lost is null or CommandOutcomeUnknownException, lost?.ToString());
+        Assert.Equal([9UL], CallsOf(successor).Where(static call => call.Kind == RequestKind.Command).Select(c => c.Session).Distinct());
+    }
+
+    [Fact]
     public async Task A_nodes_own_client_never_leaves_that_nodes_cluster()
     {
         ScriptedNode foreign = Node(Other, epoch: 1);
