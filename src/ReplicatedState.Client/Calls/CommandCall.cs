@@ -51,6 +51,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         Request = request;
         _key = key;
         _caller = caller;
+        if (key.IsEmpty)
+            Route.Sessions.NoteUse(StartedAt, Environment.Options.SessionTtl - Lifetime);
     }
 
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>

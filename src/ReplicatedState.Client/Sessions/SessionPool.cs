@@ -23,6 +23,8 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
     /// <summary>A node refuses calls beyond 8192 on a stream. This leaves some to queries.</summary>
     private const int CommandsMax = 8000;
 
+    private static readonly TimeSpan UseResolution = TimeSpan.FromSeconds(1);
+
     private readonly ResultSizes _results = new();
     private readonly Lock _gate = new();
     private readonly List<ClientSession> _sessions = [];
@@ -34,6 +36,7 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
     /// <summary>Ends with the first attempt of the opening. A command that could do without the new session waits no longer.</summary>
     private TaskCompletionSource? _firstAttempt;
     private bool _hasOpeningFailed;
+    private long _usedAt = time.GetTimestamp();
 
     /// <summary>Whether the client has moved during the opening. Its reply may then come from the former cluster.</summary>
     private bool _isOpeningAbandoned;
@@ -49,6 +52,22 @@ internal sealed class SessionPool(Func<Task<ClientSession>> open, Func<ClientSes
 
     /// <summary>Windows are narrow only while further sessions can be had. In a failover they would hold up all commands.</summary>
     private int Window => _sessions.Count < SessionsMax / 4 && !_hasOpeningFailed ? _results.Fitting : ClientSession.Window;
+
+    /// <summary>
+    /// Notes the start of a command. After a long pause it forgets the sessions, which the group is about to expire, or has expired. If the
+    /// first attempt with such a session were lost, the refusal of the second would leave the outcome unknown.
+    /// </summary>
+    public void NoteUse(long now, TimeSpan pauseMax)
+    {
+        if (time.GetElapsedTime(Volatile.Read(ref _usedAt), now) < UseResolution)
+            return;
+        lock (_gate)
+        {
+            if (time.GetElapsedTime(_usedAt, now) >= pauseMax)
+                _sessions.RemoveAll(static session => session.IsIdle);
+            Volatile.Write(ref _usedAt, now);
+        }
+    }
 
     /// <summary>Takes a slot. Returns false if no session has room.</summary>
     public bool TryTake(out SessionSlot slot)

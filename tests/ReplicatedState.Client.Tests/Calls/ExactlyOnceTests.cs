@@ -115,6 +115,26 @@ public sealed class ExactlyOnceTests
         Assert.Equal(1, cluster.SessionsOpened);
     }
 
+    [Theory]
+    [InlineData(1, 570, 102)]
+    [InlineData(1, 569, 101)]
+    [InlineData(5, 400, 101)]
+    public async Task A_session_that_could_expire_during_a_commands_retries_is_not_used(int pauses, int seconds, ulong session)
+    {
+        var cluster = new ScriptedCluster(static _ => Reply.Ok());
+        await using var client = new TestClient(
+            cluster, static options => (options.SessionTtl, options.CallTimeout) = (TimeSpan.FromMinutes(10), TimeSpan.FromSeconds(30)));
+        await client.CommandAsync("x");
+
+        for (int i = 0; i < pauses; i++)
+        {
+            client.Time.Advance(TimeSpan.FromSeconds(seconds));
+            await client.CommandAsync("y");
+        }
+
+        Assert.Equal(session, cluster.Commands[^1].Session);
+    }
+
     [Fact]
     public async Task An_expired_session_is_replaced_even_after_a_definite_refusal()
     {
