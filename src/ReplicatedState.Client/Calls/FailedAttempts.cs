@@ -8,6 +8,7 @@ internal sealed class FailedAttempts
     private (string? Address, string? Reason, bool WasSent) _unreachedLeader;
     private (string Node, string? Reason) _lastLost;
     private Dictionary<string, ConsensusException>? _overloads;
+    private bool _wasAnswered;
 
     /// <summary>The last reply that said that its attempt wasn't executed; null if there was none.</summary>
     public ConsensusException? LastRefusal { get; private set; }
@@ -39,7 +40,7 @@ internal sealed class FailedAttempts
         }
 
         // A leader has taken the call since the last refusal, so that one no longer says why the call fails.
-        LastRefusal = null;
+        (LastRefusal, _wasAnswered) = (null, true);
         NoteFailure(endpoint.Address, reply.Message);
         _lastLost = _lastFailure;
     }
@@ -74,7 +75,8 @@ internal sealed class FailedAttempts
         { } refusal => refusal,
         null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),
         null => new ClusterUnreachableException(
-            $"No node answered. {EarlierCause}The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
+            (_wasAnswered ? "No attempt had a result. " : "No node answered. ")
+            + $"{EarlierCause}The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
     };
 
     private void NoteFailure(string node, string? reason)

@@ -143,7 +143,9 @@ internal abstract partial class RetriedCall
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
-    public ConsensusException Expire() => End(Failures.ToException(Lifetime));
+    public ConsensusException Expire() => End(Environment.Retries.IsClosed && Failures.LastRefusal is null
+        ? new ClusterUnreachableException("The client was disposed before the call had a result.")
+        : Failures.ToException(Lifetime));
 
     /// <summary>
     /// Converts the error that ends the call to the one that the caller gets. If an earlier attempt may have been executed, a later refusal

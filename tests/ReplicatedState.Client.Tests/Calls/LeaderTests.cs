@@ -123,6 +123,17 @@ public sealed class LeaderTests
     }
 
     [Fact]
+    public async Task A_leader_that_does_not_know_the_outcome_is_not_called_silent()
+    {
+        var cluster = new ScriptedCluster(static _ => Reply.Of(ReplyStatus.OutcomeUnknown));
+        await using var client = new TestClient(cluster, static options => options.Resilience.MaxRetries = 0, "a:1");
+
+        var error = await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => client.CommandAsync("x"));
+
+        Assert.EndsWith("No attempt had a result. The last attempt, at a:1, failed: It is OutcomeUnknown.", error.Message);
+    }
+
+    [Fact]
     public async Task Linearizable_queries_go_to_the_leader_and_local_ones_to_the_first_node()
     {
         var cluster = new ScriptedCluster(sent =>

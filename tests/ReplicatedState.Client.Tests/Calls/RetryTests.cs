@@ -208,6 +208,19 @@ public sealed class RetryTests
     }
 
     [Fact]
+    public async Task Calls_that_a_disposal_ends_before_they_reach_a_node_name_it_as_the_cause()
+    {
+        var cluster = new ScriptedCluster(static _ => Reply.NotSent()) { OpensSessions = false };
+        var client = new TestClient(cluster);
+        Task<string>[] calls = [client.CommandAsync("x"), client.QueryAsync("y")];
+
+        await client.DisposeAsync();
+
+        foreach (Task<string> call in calls)
+            Assert.Contains("was disposed", (await Assert.ThrowsAsync<ClusterUnreachableException>(() => call)).Message);
+    }
+
+    [Fact]
     public async Task Disposing_the_client_asks_the_present_leaders_of_all_machines_at_once()
     {
         var closed = new TaskCompletionSource<EndpointReply>();
