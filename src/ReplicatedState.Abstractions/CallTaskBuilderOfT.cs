@@ -75,14 +75,40 @@ public struct CallTaskBuilder<T>
     {
         public ManualResetValueTaskSourceCore<T> Core;
 
-        public virtual T GetResult(short token) => Core.GetResult(token);
+        /// <summary>The thread on which a second awaiter continues; 0 if there is none.</summary>
+        private int _refusedThread;
+
+        public virtual T GetResult(short token)
+        {
+            ThrowIfRefused();
+            return Core.GetResult(token);
+        }
 
         void IValueTaskSource.GetResult(short token) => GetResult(token);
 
         public ValueTaskSourceStatus GetStatus(short token) => Core.GetStatus(token);
 
-        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
-            Core.OnCompleted(continuation, state, token, flags);
+        public void OnCompleted(Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+        {
+            try
+            {
+                Core.OnCompleted(continuation, state, token, flags);
+            }
+            catch (InvalidOperationException)
+            {
+                // An exception from here would end the process. So the second awaiter continues at once, and gets it from the result.
+                _refusedThread = Environment.CurrentManagedThreadId;
+                continuation(state);
+            }
+        }
+
+        protected void ThrowIfRefused()
+        {
+            if (_refusedThread == 0 || _refusedThread != Environment.CurrentManagedThreadId)
+                return;
+            _refusedThread = 0;
+            throw new InvalidOperationException("The call is already being awaited. Keep the result of AsTask() to await it twice.");
+        }
     }
 
     private sealed class Suspended<TMethod> : Source
@@ -98,6 +124,7 @@ public struct CallTaskBuilder<T>
         /// <summary>Only a result returns the object to the pool: a task that is read twice throws before that.</summary>
         public override T GetResult(short token)
         {
+            ThrowIfRefused();
             if (Core.GetStatus(token) == ValueTaskSourceStatus.Pending)
                 Block(token);
             T result = Core.GetResult(token);

@@ -72,6 +72,18 @@ public sealed class CallTaskBuilderTests
         Assert.Null(failure);
     }
 
+    [Fact]
+    public async Task A_second_awaiter_gets_an_exception_and_the_first_its_result()
+    {
+        ValueTask<int> call = DivideAsync(1);
+        Task<int> first = call.AsTask();
+
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await call);
+        _gate.Open();
+
+        Assert.Equal(int.MaxValue, await first);
+    }
+
     [AsyncMethodBuilder(typeof(CallTaskBuilder))]
     private async ValueTask DiscardAsync() => await DivideAsync(1).ConfigureAwait(false);
 
