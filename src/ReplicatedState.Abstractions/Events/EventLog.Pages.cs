@@ -43,10 +43,8 @@ internal sealed partial class EventLog
                 break;
         }
 
-        writer.WriteArrayHeader(PageHeaderCount + end - begin);
         EventOffset next = end < numbers.Count ? EventOf(numbers[end]).Offset : Max(from, Max(End, new EventOffset(applied + 1, 0)));
-        writer.Write(next.Index);
-        writer.Write(next.Ordinal);
+        WritePageHeader(ref writer, end - begin, next);
         for (int at = begin; at < end; at++)
         {
             ref LoggedEvent written = ref EventOf(numbers[at]);
@@ -56,6 +54,14 @@ internal sealed partial class EventLog
             writer.Write(written.TimeMs);
             writer.WriteRaw(written.Value.Span);
         }
+    }
+
+    /// <summary>Writes the number of a page's events, which follow, and where the next page begins.</summary>
+    internal static void WritePageHeader(ref MessagePackWriter writer, int events, EventOffset next)
+    {
+        writer.WriteArrayHeader(PageHeaderCount + events);
+        writer.Write(next.Index);
+        writer.Write(next.Ordinal);
     }
 
     private static EventOffset Max(EventOffset a, EventOffset b) => a > b ? a : b;

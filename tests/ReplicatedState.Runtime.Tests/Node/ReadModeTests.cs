@@ -221,23 +221,23 @@ public sealed class ReadModeTests
         cluster.AssertAllCallsEnded();
     }
 
-    [Theory]
-    [InlineData(true, 300)]
-    [InlineData(false, 5300)]
-    public void A_follower_that_gets_no_entries_sends_watches_to_the_leader_before_their_deadline(bool isFromNow, long withinMs)
+    [Fact]
+    public void A_follower_that_gets_no_entries_begins_a_watch_from_now_after_what_the_leader_had_committed()
     {
         TestCluster cluster = TestCluster.Formed(3);
         TestNode follower = Follower(cluster);
         cluster.Network.Judge = (_, to, lane, _) =>
             to == follower.Address && lane == Transport.Lane.Bulk ? FrameFate.Lost : FrameFate.Arrives;
-        Add(cluster, 5);
+        ulong before = Add(cluster, 5);
         Task<ulong> ownState = ReadBarrier.PassAsync(follower.Running!, TestCluster.Machine, long.MaxValue);
 
-        TestCall watch = follower.Watch(
-            Tally.TextEvent, isFromNow ? EventPosition.Now : EventPosition.First, cluster.Clock.MonotonicMs + 10_000);
-        cluster.RunUntil(() => watch.IsComplete, withinMs);
+        TestCall watch = follower.Watch(Tally.TextEvent, EventPosition.Now);
+        cluster.RunFor(50);
+        Add(cluster, 5);
+        cluster.RunUntil(() => watch.IsComplete, withinMs: 300);
 
-        Assert.Equal((ReplyStatus.NotLeader, cluster.Leader.Name), (watch.Status, watch.LeaderName));
+        Assert.Equal(ReplyStatus.Ok, watch.Status);
+        Assert.Equal((before + 1, 0), (watch.Events.Next.Index, watch.Events.Next.Ordinal));
         Assert.False(ownState.IsCompleted);
     }
 

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed partial class PendingReads
 {
     /// <summary>Sends queries that need a later state to the leader, once one of them has waited for an election timeout.</summary>
-    public void RedirectStalled(RaftCore core, ulong applied, long nowMs)
+    public void RedirectStalled(RaftCore core, Watches watches, ulong applied, long nowMs)
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
             return;
@@ -24,13 +24,13 @@ internal sealed partial class PendingReads
         }
 
         if (isOverdue)
-            RedirectBeyond(applied);
+            RedirectBeyond(applied, watches);
     }
 
     private static bool IsBeyond(ReadBatch batch, ulong applied) => batch.Confirmed is not null && !batch.IsReady(applied);
 
-    /// <summary>Watches go too, except those with which a backup or a migration's trial waits for this node's own state.</summary>
-    private void RedirectBeyond(ulong applied)
+    /// <summary>Watches aren't redirected, or they would all gather on the leader.</summary>
+    private void RedirectBeyond(ulong applied, Watches watches)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
         {
@@ -39,10 +39,14 @@ internal sealed partial class PendingReads
                 continue;
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {
-                if (batch.Queries[i] is not { IsBoundToReplica: false } query)
+                NodeRequest query = batch.Queries[i];
+                if (query.Kind == RequestKind.Watch && !Watches.NeedsOnlyIndex(query))
                     continue;
                 batch.Queries.RemoveAt(i);
-                completions.NotLeader(query);
+                if (query.Kind == RequestKind.Watch)
+                    watches.BeginAfter(query, batch.Confirmed!.Value.Index);
+                else
+                    completions.NotLeader(query);
             }
 
             if (batch.Queries.Count == 0)

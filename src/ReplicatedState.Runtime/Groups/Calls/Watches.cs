@@ -1,3 +1,4 @@
+using MessagePack;
 using ReplicatedState.Consensus;
 using ReplicatedState.Events;
 using ReplicatedState.Runtime.Node;
@@ -79,6 +80,22 @@ internal sealed class Watches(
         foreach (NodeRequest call in _taken)
             reads.Add(call, ReadMode.Linearizable);
         _taken.Clear();
+    }
+
+    /// <summary>Whether a watch only asks where now is. A backup or a migration's trial also waits for this node's own state.</summary>
+    public static bool NeedsOnlyIndex(NodeRequest call) => !call.IsBoundToReplica && EventRequest.Read(call.Payload.Memory).From.IsNow;
+
+    /// <summary>
+    /// Gives such a watch its position on a node that is far behind. If it timed out instead, its next attempt would get a later position,
+    /// and miss the events in between.
+    /// </summary>
+    public void BeginAfter(NodeRequest call, ulong committed)
+    {
+        using FrameBuffer body = FrameBuffer.Rent();
+        var writer = new MessagePackWriter(body);
+        EventLog.WritePageHeader(ref writer, events: 0, new EventOffset(committed + 1, 0));
+        writer.Flush();
+        completions.Complete(call, new NodeReply { Status = ReplyStatus.Ok, Body = body.Written.Span, Index = committed });
     }
 
     /// <summary>Answers a watch with the events that there are, or with none, and returns the size of the reply. Any thread.</summary>
