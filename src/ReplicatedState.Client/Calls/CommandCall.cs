@@ -15,8 +15,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 {
     private static readonly TimeSpan LastAttemptMax = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>How long every group keeps an idempotency key, whatever the client's options say.</summary>
-    private static readonly TimeSpan KeyTtl = TimeSpan.FromMinutes(10);
+    /// <summary>How long every group keeps an idempotency key or an unused session, whatever the client's options say.</summary>
+    private static readonly TimeSpan GroupTtl = TimeSpan.FromMinutes(10);
 
     private SessionSlot _slot;
     private ReadOnlyMemory<byte> _key;
@@ -52,7 +52,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         _key = key;
         _caller = caller;
         if (key.IsEmpty)
-            Route.Sessions.NoteUse(StartedAt, Environment.Options.SessionTtl - Lifetime);
+            Route.Sessions.NoteUse(StartedAt, GroupTtl - Min(Lifetime, GroupTtl / 2));
     }
 
     /// <summary>Ends the call. Its sequence number is never sent again.</summary>
@@ -80,7 +80,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
         // The call's own clock stands still while the computer sleeps, but the key's doesn't. An expired session is refused by the group.
         if (MayHaveExecuted && !_key.IsEmpty
-            && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Min(Environment.Options.SessionTtl, KeyTtl) * 0.75)
+            && Environment.Options.TimeProvider.GetUtcNow() - _keyUsedAt > Min(Environment.Options.SessionTtl, GroupTtl) * 0.75)
             throw new ClusterUnreachableException("The call has lasted so long that its idempotency key may have expired.");
         if (_slot.Session is { IsAbandoned: true })
         {

@@ -116,14 +116,16 @@ public sealed class ExactlyOnceTests
     }
 
     [Theory]
-    [InlineData(1, 570, 102)]
-    [InlineData(1, 569, 101)]
-    [InlineData(5, 400, 101)]
-    public async Task A_session_that_could_expire_during_a_commands_retries_is_not_used(int pauses, int seconds, ulong session)
+    [InlineData(600, 1, 570, 102)]
+    [InlineData(600, 1, 569, 101)]
+    [InlineData(600, 5, 400, 101)]
+    [InlineData(3600, 1, 570, 102)]
+    [InlineData(2, 5, 400, 101)]
+    public async Task A_session_that_could_expire_during_a_commands_retries_is_not_used(int ttl, int pauses, int seconds, ulong session)
     {
         var cluster = new ScriptedCluster(static _ => Reply.Ok());
         await using var client = new TestClient(
-            cluster, static options => (options.SessionTtl, options.CallTimeout) = (TimeSpan.FromMinutes(10), TimeSpan.FromSeconds(30)));
+            cluster, options => (options.SessionTtl, options.CallTimeout) = (TimeSpan.FromSeconds(ttl), TimeSpan.FromSeconds(30)));
         await client.CommandAsync("x");
 
         for (int i = 0; i < pauses; i++)
