@@ -36,7 +36,7 @@ internal sealed partial class CallStream
             if (_unconfirmedMembers is { } members && Refusal.IsResult(reply.Status) && reply.Index != 0
                 && fields.Body.Length <= ClientProtocol.ResultWithMembersMax)
                 NoteMembers(members, isConfirmed: true);
-            if (_isToUnjoinedNode && Refusal.IsResult(reply.Status))
+            if (_isToUnjoinedNode && Refusal.IsResult(reply.Status) && reply.Index != 0)
                 _hasNodeJoined = true;
             PendingReply? pending;
             bool mayRetire;
