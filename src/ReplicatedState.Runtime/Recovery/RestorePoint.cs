@@ -143,8 +143,12 @@ internal sealed record RestorePoint(long? TimeMs = null, ulong? Index = null, st
             ? [backups[before], met]
             : null;
 
+        // Only the later one's machines are restored. One that it lacks may have been retired after the point.
         bool Meets(BackupSummary later, BackupSummary earlier) =>
-            later.Epoch == earlier.Epoch && WhyOutside(later.After(earlier)) is null && IsWhole(later);
+            later.Epoch == earlier.Epoch
+            && earlier.Groups.All(group => later.Groups.Any(same => same.Group == group.Group))
+            && WhyOutside(later.After(earlier)) is null
+            && IsWhole(later);
 
         // A backup claims the moments up to its node's clock. If another one shows that this clock was ahead, it ends at its last entry.
         bool IsWhole(BackupSummary backup)

@@ -85,6 +85,19 @@ public sealed class BackupChoiceTests
         Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(Index: 120).Choose(folder));
     }
 
+    [Fact]
+    public void Distant_backups_are_not_joined_if_a_machine_was_retired_between_them()
+    {
+        ListedBackup[] folder = [WithOther(Saved("a", 1, 100)), WithOther(Saved("short", 150, 150)), Saved("c", 150, 200, trailing: 150)];
+
+        Assert.Throws<InvalidSnapshotException>(() => new RestorePoint(120_000).Choose(folder));
+
+        static ListedBackup WithOther(ListedBackup backup) => backup with
+        {
+            Summary = backup.Summary! with { Groups = [.. backup.Summary.Groups, backup.Summary.Groups[0] with { Group = 2, Name = "y" }] },
+        };
+    }
+
     private static ListedBackup Saved(string name, long first, long last, long? savedAt = null, uint? epoch = 0, ulong trailing = 0)
     {
         SavedRange range = new(1, "kv", (ulong)first, first * 1000, (ulong)last, last * 1000) { Trailing = trailing };
