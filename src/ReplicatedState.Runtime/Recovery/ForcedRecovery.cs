@@ -237,7 +237,8 @@ public sealed class ForcedRecovery : IDisposable
 
     private long LogTimeAt(GroupId group, StoredGroup stored, ulong index)
     {
-        if (index == stored.Base.Index)
+        // A node doesn't read the entries that its snapshot covers, so it may have run with a damaged one.
+        if (index == stored.Base.Index || index == stored.Snapshot.Index)
             return stored.Snapshot.LogTimeMs;
         var entry = new Entry[1];
         return _store.Read(group, index, entry, long.MaxValue) == 1

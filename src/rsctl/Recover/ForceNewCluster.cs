@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ReplicatedState.Cli.Output;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Storage;
 
@@ -60,7 +61,8 @@ internal static class ForceNewCluster
             Console.Error.WriteLine(inUse.Message);
             return ExitCode.InUse;
         }
-        catch (Exception failure) when (failure is StorageFailedException or InvalidSnapshotException or UnauthorizedAccessException)
+        catch (Exception failure)
+            when (failure is StorageFailedException or InvalidSnapshotException or LogReadException or UnauthorizedAccessException)
         {
             Console.Error.WriteLine(failure.Message);
             if (begun)

@@ -275,6 +275,23 @@ public sealed class ForcedRecoveryTests
         Run(cluster, Tally.Add("a", 1));
     }
 
+    [Fact]
+    public void Entries_that_the_snapshots_cover_need_not_be_readable()
+    {
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = 10 });
+        TestNode survivor = cluster.Leader;
+        Run(cluster, Tally.Add("a", 1));
+        cluster.Snapshot(survivor, TestCluster.Machine);
+        cluster.Snapshot(survivor, SystemMachine.MachineName);
+        LeaveOne(cluster, survivor).Store.FailsOnRead = true;
+
+        Recover(survivor);
+
+        survivor.Store.FailsOnRead = false;
+        survivor.Start();
+        Assert.Equal(2, Run(cluster, Tally.Add("a", 1)).Number);
+    }
+
     private static TestNode LeaveOne(TestCluster cluster, TestNode survivor)
     {
         foreach (TestNode node in cluster.Nodes.Where(static node => node.Running is not null))
