@@ -107,7 +107,7 @@ internal sealed partial class GroupReplica
         _core.Tick();
         Parts.Proposals.Expire(nowMs);
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
-        Parts.Reads.RedirectStalled(_core, Parts.Watches, Parts.Machine.Applied, nowMs);
+        Parts.Reads.RedirectStalled(_core, Parts.Watches, Parts.Machine.Applied, Parts.CatchingUp.BehindMs, nowMs);
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
         Parts.Succession.Look(_core.Status.Applied, nowMs);

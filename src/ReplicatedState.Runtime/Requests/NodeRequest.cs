@@ -88,6 +88,9 @@ public abstract class NodeRequest
     /// <summary>Whether the read is about this node's own replica, so that the leader can't answer it instead.</summary>
     internal virtual bool IsBoundToReplica => false;
 
+    /// <summary>Whether the call came through <c>advertise_client</c>, so that its client may be unable to choose another node.</summary>
+    internal virtual bool IsThroughGateway => false;
+
     /// <summary>Releases the payload, unless that was done before.</summary>
     internal void ReleasePayload()
     {

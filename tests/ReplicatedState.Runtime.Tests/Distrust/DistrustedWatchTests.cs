@@ -27,6 +27,22 @@ public sealed class DistrustedWatchTests : IDisposable
     }
 
     [Fact]
+    public void It_sends_local_queries_to_the_leader_only_for_a_gateway()
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { ReinstallQuarantined = false });
+        DivergingTally.Divergence = 1;
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+
+        TestCall direct = diverging.Query(Tally.TotalOf("a"), ReadConsistency.Local);
+        TestCall balanced = diverging.QueryThroughGateway(Tally.TotalOf("a"), ReadConsistency.Local);
+        cluster.RunUntil(() => direct.IsComplete && balanced.IsComplete);
+
+        Assert.Equal((ReplyStatus.MachineHalted, ReplyStatus.NotLeader), (direct.Status, balanced.Status));
+    }
+
+    [Fact]
     public void It_lets_watches_wait_for_an_election_and_ends_them_if_no_leader_comes()
     {
         TestCluster cluster =

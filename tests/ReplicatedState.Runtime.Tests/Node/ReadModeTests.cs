@@ -242,6 +242,22 @@ public sealed class ReadModeTests
     }
 
     [Fact]
+    public void A_follower_that_has_been_behind_for_long_sends_the_reads_of_a_gateway_to_the_leader_without_that_wait()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode follower = Follower(cluster);
+        cluster.RunFor(1000);
+        follower.Actors.Hold(static name => name == "storage");
+        Add(cluster, 5);
+        cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
+
+        TestCall call = follower.QueryThroughGateway(Tally.TotalOf("a"));
+        cluster.RunUntil(() => call.IsComplete, withinMs: TestCluster.Raft.ElectionTimeoutMaxMs / 4);
+
+        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+    }
+
+    [Fact]
     public void A_follower_whose_disk_hangs_sends_confirmed_reads_to_the_leader_after_an_election_timeout()
     {
         TestCluster cluster = TestCluster.Formed(3);

@@ -63,10 +63,7 @@ internal sealed class Completions(
 
     public void Complete(NodeRequest request, in NodeReply reply)
     {
-        // The leader has the same events. A client behind a load balancer couldn't choose another node itself.
-        if (reply.Status == ReplyStatus.MachineHalted
-            && request is { Kind: RequestKind.Watch, IsBoundToReplica: false }
-            && ExpectsOtherLeader)
+        if (reply.Status == ReplyStatus.MachineHalted && IsForLeaderAfterHalt(request))
         {
             NotLeader(request, reply.Message);
             return;
@@ -137,6 +134,14 @@ internal sealed class Completions(
             Statistics.Count(status, tookUs);
         telemetry.Measure(RequestKind.Query, status, tookUs);
     }
+
+    /// <summary>The leader has the same events and state. A client behind a load balancer couldn't choose another node itself.</summary>
+    private bool IsForLeaderAfterHalt(NodeRequest request) => request switch
+    {
+        { Kind: RequestKind.Watch, IsBoundToReplica: false } => ExpectsOtherLeader,
+        { Kind: RequestKind.Query, IsThroughGateway: true } => !Leader.IsNone,
+        _ => false,
+    };
 
     private static long ElectionEndsMs(NodeContext node, long nowMs) =>
         nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs);

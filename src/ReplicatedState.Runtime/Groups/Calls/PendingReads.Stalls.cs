@@ -8,14 +8,18 @@ namespace ReplicatedState.Runtime.Groups;
 internal sealed partial class PendingReads
 {
     /// <summary>Sends queries that need a later state to the leader, once one of them has waited for an election timeout.</summary>
-    public void RedirectStalled(RaftCore core, Watches watches, ulong applied, long nowMs)
+    /// <remarks>
+    /// A client behind a load balancer stays with this node, and each of its queries would wait anew. So these go at once while entries
+    /// have waited that long.
+    /// </remarks>
+    public void RedirectStalled(RaftCore core, Watches watches, ulong applied, long behindMs, long nowMs)
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
             return;
 
         // Without a leader to ask instead, queries wait for the entries that this node can apply: those that are durable here.
         if (core.Status.Leader.IsNone)
-            applied = Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index);
+            (applied, behindMs) = (Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index), 0);
         bool isOverdue = false;
         foreach (ReadBatch batch in _asked)
         {
@@ -23,14 +27,14 @@ internal sealed partial class PendingReads
                 isOverdue |= nowMs - (batch.BehindSinceMs ??= nowMs) >= node.Options.Raft.ElectionTimeoutMaxMs;
         }
 
-        if (isOverdue)
-            RedirectBeyond(applied, watches);
+        if (isOverdue || behindMs >= node.Options.Raft.ElectionTimeoutMaxMs)
+            RedirectBeyond(applied, watches, onlyOfGateway: !isOverdue);
     }
 
     private static bool IsBeyond(ReadBatch batch, ulong applied) => batch.Confirmed is not null && !batch.IsReady(applied);
 
     /// <summary>Watches aren't redirected, or they would all gather on the leader.</summary>
-    private void RedirectBeyond(ulong applied, Watches watches)
+    private void RedirectBeyond(ulong applied, Watches watches, bool onlyOfGateway)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
         {
@@ -40,7 +44,7 @@ internal sealed partial class PendingReads
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {
                 NodeRequest query = batch.Queries[i];
-                if (query.Kind == RequestKind.Watch && !Watches.NeedsOnlyIndex(query))
+                if ((onlyOfGateway && !query.IsThroughGateway) || (query.Kind == RequestKind.Watch && !Watches.NeedsOnlyIndex(query)))
                     continue;
                 batch.Queries.RemoveAt(i);
                 if (query.Kind == RequestKind.Watch)

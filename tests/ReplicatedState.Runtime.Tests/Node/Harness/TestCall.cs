@@ -34,6 +34,10 @@ internal sealed class TestCall : NodeRequest
 
     internal override bool IsAbandoned => IsCancelled;
 
+    public bool HasGateway { get; init; }
+
+    internal override bool IsThroughGateway => HasGateway;
+
     public long Number
     {
         get

@@ -132,6 +132,9 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
             DeadlineMs = deadlineMs,
         });
 
+    public TestCall QueryThroughGateway(byte[] query, ReadConsistency consistency = default) =>
+        Submit(new TestCall { Kind = RequestKind.Query, Consistency = consistency, Payload = Payload.Of(query), HasGateway = true });
+
     /// <summary>Starts a watch for an event of the machine.</summary>
     public TestCall Watch(uint eventId, EventPosition from, long deadlineMs = long.MaxValue)
     {
