@@ -127,6 +127,10 @@ public sealed class EndpointDirectoryTests
         {
         }
 
+        public void AvoidNode()
+        {
+        }
+
         public void Encourage()
         {
         }

@@ -46,6 +46,9 @@ internal sealed class MatchingEndpoint(IClientEndpoint endpoint, ReplicatedNode 
     public void EndCalls(string reason) => _remote?.EndCalls(reason);
 
     /// <inheritdoc/>
+    public void AvoidNode() => _remote?.AvoidNode();
+
+    /// <inheritdoc/>
     public void Encourage() => endpoint.Encourage();
 
     /// <inheritdoc/>

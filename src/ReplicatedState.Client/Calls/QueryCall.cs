@@ -33,6 +33,8 @@ internal sealed class QueryCall : PooledCall<QueryCall>
 
     protected override PreferredEndpoint Preferred => Route.PreferredFor(_consistency.Level);
 
+    protected override bool IsRead => true;
+
     protected override bool IsLocal => _consistency.Level == ConsistencyLevel.Local;
 
     protected override RetryWait LeaderWait => Route.ReaderWait;

@@ -40,7 +40,10 @@ internal abstract partial class RetriedCall
                 return RetryAtOnce(); // this node may be the only one of the next cluster
             if (wasRedirected)
                 ForgetRefusers();
-            Preferred.Leave(endpoint);
+            if (reply.Delivery == Delivery.Lost)
+                LeaveSlow(endpoint, Lifetime - Remaining);
+            else
+                Preferred.Leave(endpoint);
             return RetryUnreached(nodes);
         }
 
@@ -100,7 +103,7 @@ internal abstract partial class RetriedCall
 
             case ReplyStatus.DeadlineExceeded:
                 // The node didn't get to the call, for example because it lags behind. Another one may.
-                Preferred.Leave(endpoint);
+                LeaveSlow(endpoint, Lifetime - Remaining);
                 return RetryLater();
 
             case ReplyStatus.OutcomeUnknown:
@@ -123,6 +126,14 @@ internal abstract partial class RetriedCall
         Cancelled?.NoteResult();
         Preferred.NoteResult();
         AnsweredBy = endpoint;
+    }
+
+    /// <summary>Behind a load balancer, the next node has the same address. Only a long wait is worth a new connection.</summary>
+    private void LeaveSlow(IClientEndpoint slow, TimeSpan waited)
+    {
+        Preferred.Leave(slow);
+        if (IsRead && Preferred.Current == slow && (waited >= Patience || Preferred.HasFailedFor(Patience)))
+            (slow as IRemoteEndpoint)?.AvoidNode();
     }
 
     /// <summary>During an election, a call meets the same refusing node again and again, although the others will answer.</summary>

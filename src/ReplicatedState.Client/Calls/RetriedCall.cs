@@ -67,6 +67,9 @@ internal abstract partial class RetriedCall
     /// <summary>True if the call asks for the state of the node itself, so that a node's own client reports its halt.</summary>
     protected virtual bool IsLocal => false;
 
+    /// <summary>True if a follower answers the call from its own state. Behind a load balancer it forwards all others.</summary>
+    protected virtual bool IsRead => false;
+
     /// <summary>The preferred node of the call.</summary>
     protected abstract PreferredEndpoint Preferred { get; }
 
@@ -143,7 +146,7 @@ internal abstract partial class RetriedCall
     }
 
     /// <summary>Returns the error of a call that ends without a reply.</summary>
-    public ConsensusException Expire() => End(Environment.Retries.IsClosed && Failures.LastRefusal is null
+    public ConsensusException Expire() => End(Environment.Retries.IsClosed && Failures.LastRefusal is null or NotLeaderException
         ? new ClusterUnreachableException("The client was disposed before the call had a result.")
         : Failures.ToException(Lifetime));
 
@@ -163,7 +166,7 @@ internal abstract partial class RetriedCall
     protected abstract AttemptOutcome EvaluateSession(in EndpointReply reply);
 
     /// <summary>Calls like this one have only been cancelled for a while.</summary>
-    protected virtual void LeaveSlowNode() => Preferred.Leave(Preferred.Current);
+    protected virtual void LeaveSlowNode() => LeaveSlow(Preferred.Current, Patience);
 
     /// <summary>Retries at once, with the same preferred node.</summary>
     protected AttemptOutcome RetryAtOnce() => Retry(_schedule.Redirected(Environment.Directory.Count));

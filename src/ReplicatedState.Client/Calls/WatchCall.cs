@@ -36,6 +36,8 @@ internal sealed class WatchCall : RetriedCall
 
     protected override RetryWait LeaderWait => _route.ReaderWait;
 
+    protected override bool IsRead => true;
+
     protected override bool MayPoll => false;
 
     /// <summary>Another cluster of the same epoch would accept the position, and skip its own events before it.</summary>

@@ -10,6 +10,8 @@ internal sealed partial class CallStream
     private const int KeptResultBytesMin = ClientProtocol.BatchSizeTarget / 2;
     private string? _unconfirmedMembers;
 
+    public void NoteNodeUnavailable() => _isNodeUnavailable = true;
+
     void IMessageReceiver.OnMessage(in ReadOnlySequence<byte> message)
     {
         using WireMessage? joined = message.IsSingleSegment ? null : WireMessage.Copy(message);

@@ -68,7 +68,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>The number of members that a gateway has named when the stream opened; otherwise 0.</summary>
     public int MembersBehindGateway => ClientProtocol.SizeIn(_call?.Headers.GetValue(ClientProtocol.GatewayHeader)) ?? 0;
 
-    /// <summary>Whether the node has given a refusal that another node might not give.</summary>
+    /// <summary>Whether the node has refused or held up calls that another node might answer.</summary>
     public bool IsNodeUnavailable => _isNodeUnavailable;
 
     /// <summary>The dialled address.</summary>

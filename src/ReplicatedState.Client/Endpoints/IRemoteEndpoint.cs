@@ -17,4 +17,7 @@ internal interface IRemoteEndpoint : IClientEndpoint
 
     /// <summary>Ends the waiting calls, so that they can be sent to another node.</summary>
     void EndCalls(string reason);
+
+    /// <summary>Gives later calls a new connection, if the address may lead to another node.</summary>
+    void AvoidNode();
 }

@@ -55,6 +55,10 @@ internal sealed class PreferredEndpoint(EndpointDirectory directory, TimeProvide
             Volatile.Write(ref _firstLeftAt, None);
     }
 
+    /// <summary>Whether nodes have been left for so long without a result.</summary>
+    public bool HasFailedFor(TimeSpan period) =>
+        Volatile.Read(ref _firstLeftAt) is var at and not None && time.GetElapsedTime(at) >= period;
+
     /// <summary>Switches from a node that could not answer to the next one, unless another call already did.</summary>
     public void Leave(IClientEndpoint failed)
     {

@@ -111,6 +111,9 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <inheritdoc/>
+    void IRemoteEndpoint.AvoidNode() => Volatile.Read(ref _stream)?.NoteNodeUnavailable();
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         Task serving;

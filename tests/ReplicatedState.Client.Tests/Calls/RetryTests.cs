@@ -207,10 +207,12 @@ public sealed class RetryTests
         await Assert.ThrowsAsync<ObjectDisposedException>(() => client.CommandAsync("z"));
     }
 
-    [Fact]
-    public async Task Calls_that_a_disposal_ends_before_they_reach_a_node_name_it_as_the_cause()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Calls_that_a_disposal_ends_before_they_reach_the_leader_name_it_as_the_cause(bool isRedirected)
     {
-        var cluster = new ScriptedCluster(static _ => Reply.NotSent()) { OpensSessions = false };
+        var cluster = new ScriptedCluster(_ => isRedirected ? Reply.NotLeader("b:1") : Reply.NotSent()) { OpensSessions = false };
         var client = new TestClient(cluster);
         Task<string>[] calls = [client.CommandAsync("x"), client.QueryAsync("y")];
 

@@ -27,6 +27,9 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
     /// <summary>The addresses at which the client has ended the waiting calls, in order. The scripted ones go on waiting.</summary>
     public ConcurrentQueue<string> Ended { get; } = new();
 
+    /// <summary>The addresses at which the client has asked for another node, in order.</summary>
+    public ConcurrentQueue<string> Avoided { get; } = new();
+
     public int SessionsOpened => _sessions;
 
     /// <summary>Whether requests to open a session succeed without asking the script.</summary>
@@ -81,6 +84,8 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
         public void Encourage() => cluster.Encouraged.Enqueue(Address);
 
         public void EndCalls(string reason) => cluster.Ended.Enqueue(Address);
+
+        public void AvoidNode() => cluster.Avoided.Enqueue(Address);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

@@ -174,6 +174,24 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_client_reconnects_if_the_balancer_gave_it_a_node_whose_machine_hangs()
+    {
+        (_, int follower) = await StartAsync();
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        IVisitsClient visits = Trio.Connect(Trio.Balancer, static options => options.AttemptTimeout = TimeSpan.FromSeconds(1));
+        await visits.CountAsync();
+        Trio.Balancer.Targets = [Trio.BindPorts[(follower + 1) % 3]];
+        using var gate = new QueryGate();
+        Task lingering = Task.Run(() => Trio.Service<IVisitsClient>(follower).LingerAsync(gate.Id, ReadConsistency.Local).AsTask());
+        await gate.Reached.WaitAsync(Eventually.Patience);
+
+        Assert.Equal(0, await visits.CountAsync(ReadConsistency.Local));
+
+        gate.Dispose();
+        await lingering;
+    }
+
+    [Fact]
     public async Task Forwarded_calls_keep_their_caller_their_role_and_their_pages()
     {
         (_, int follower) = await StartAsync(static (_, consensus) =>
