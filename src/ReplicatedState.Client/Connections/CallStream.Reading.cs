@@ -9,8 +9,14 @@ internal sealed partial class CallStream
 {
     private const int KeptResultBytesMin = ClientProtocol.BatchSizeTarget / 2;
     private string? _unconfirmedMembers;
+    private volatile bool _hasHeldUpCall;
 
-    public void NoteNodeUnavailable() => _isNodeUnavailable = true;
+    /// <summary>Asks for another node, unless this one is blameless: the calls of a replaced stream still time out one by one.</summary>
+    public void AvoidNode()
+    {
+        if (_hasHeldUpCall)
+            _isNodeUnavailable = true;
+    }
 
     void IMessageReceiver.OnMessage(in ReadOnlySequence<byte> message)
     {
@@ -55,6 +61,8 @@ internal sealed partial class CallStream
                 Retire();
             if (reply.Status is ReplyStatus.NoLeader or ReplyStatus.StaleRead or ReplyStatus.NodeStopped or ReplyStatus.MachineHalted)
                 _isNodeUnavailable = true;
+            else if (reply.Status == ReplyStatus.DeadlineExceeded)
+                _hasHeldUpCall = true;
             else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })
                 _isMisdirected |= leader.Equals(Address, StringComparison.OrdinalIgnoreCase);
 

@@ -132,6 +132,7 @@ internal sealed partial class CallStream
     /// <summary>Frees unsent calls that nobody waits for. While a node doesn't read, callers with short deadlines pile them up.</summary>
     private void NoteAbandoned(PendingReply pending)
     {
+        _hasHeldUpCall = true;
         bool wasSent = WasSent(pending);
         _lastAbandoned = Math.Max(_lastAbandoned, pending.Id);
         if ((wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch && IsHeldUp(pending))

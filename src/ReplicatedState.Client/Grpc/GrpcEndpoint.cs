@@ -111,7 +111,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <inheritdoc/>
-    void IRemoteEndpoint.AvoidNode() => Volatile.Read(ref _stream)?.NoteNodeUnavailable();
+    void IRemoteEndpoint.AvoidNode() => Volatile.Read(ref _stream)?.AvoidNode();
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()

@@ -37,6 +37,25 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(silences, _silences);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_is_avoided_only_after_a_call_has_timed_out_on_its_own_stream(bool isReported)
+    {
+        Open();
+        _ = Send(ClientCallKind.Query, timeoutMs: 500);
+        _stream.AvoidNode();
+        Assert.False(_stream.IsNodeUnavailable);
+
+        if (isReported)
+            Answer(id: 1, ReplyStatus.DeadlineExceeded);
+        else
+            Pass(1000);
+        _stream.AvoidNode();
+
+        Assert.True(_stream.IsNodeUnavailable);
+    }
+
     [Fact]
     public async Task Watches_wake_the_client_only_at_their_deadlines()
     {
