@@ -62,7 +62,7 @@ internal sealed class GroupParts
         var pendingWatches = new PendingWatches(Completions);
         Reads = new PendingReads(node, group.Id, Completions);
         Calls = new PendingCalls(waiters, Reads, pendingWatches);
-        Watches = new Watches(node, group, Machine, pendingWatches, Reads, Completions);
+        Watches = new Watches(node, group, Machine, CatchingUp, pendingWatches, Reads, Completions);
         Lease = new PublishedLease(Core, shard.Clock);
         var slowCalls = new SlowCallLog(node, group.Name, group.Id == GroupId.System ? null : definition?.Manifest);
         Queries = new Queries(

@@ -252,9 +252,13 @@ public sealed class ReadModeTests
         cluster.RunFor(2 * TestCluster.Raft.ElectionTimeoutMaxMs);
 
         TestCall call = follower.QueryThroughGateway(Tally.TotalOf("a"));
-        cluster.RunUntil(() => call.IsComplete, withinMs: TestCluster.Raft.ElectionTimeoutMaxMs / 4);
+        TestCall watch = follower.Watch(Tally.TextEvent, EventPosition.First, hasGateway: true);
+        TestCall direct = follower.Watch(Tally.TextEvent, EventPosition.First);
+        cluster.RunUntil(() => call.IsComplete && watch.IsComplete, withinMs: TestCluster.Raft.ElectionTimeoutMaxMs / 4);
 
-        Assert.Equal(ReplyStatus.NotLeader, call.Status);
+        Assert.Equal((ReplyStatus.NotLeader, ReplyStatus.NotLeader), (call.Status, watch.Status));
+        cluster.RunFor(11_000);
+        Assert.False(direct.IsComplete);
     }
 
     [Fact]

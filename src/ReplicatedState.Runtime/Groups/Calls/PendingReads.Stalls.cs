@@ -31,9 +31,11 @@ internal sealed partial class PendingReads
             RedirectBeyond(applied, watches, onlyOfGateway: !isOverdue);
     }
 
-    private static bool IsBeyond(ReadBatch batch, ulong applied) => batch.Confirmed is not null && !batch.IsReady(applied);
+    /// <summary>The index of a batch with an entry is only proposed. <see cref="OnLeaderChanged"/> ends such a batch.</summary>
+    private static bool IsBeyond(ReadBatch batch, ulong applied) =>
+        batch is { Confirmed: not null, EntryTerm: 0 } && !batch.IsReady(applied);
 
-    /// <summary>Watches aren't redirected, or they would all gather on the leader.</summary>
+    /// <summary>Only a gateway's watches go too, because it forwards them. Other clients would stay at the leader with theirs.</summary>
     private void RedirectBeyond(ulong applied, Watches watches, bool onlyOfGateway)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
@@ -44,10 +46,13 @@ internal sealed partial class PendingReads
             for (int i = batch.Queries.Count - 1; i >= 0; i--)
             {
                 NodeRequest query = batch.Queries[i];
-                if ((onlyOfGateway && !query.IsThroughGateway) || (query.Kind == RequestKind.Watch && !Watches.NeedsOnlyIndex(query)))
+                if (onlyOfGateway && !query.IsThroughGateway)
+                    continue;
+                bool needsOnlyIndex = query.Kind == RequestKind.Watch && Watches.NeedsOnlyIndex(query);
+                if (query is { Kind: RequestKind.Watch, IsThroughGateway: false } && !needsOnlyIndex)
                     continue;
                 batch.Queries.RemoveAt(i);
-                if (query.Kind == RequestKind.Watch)
+                if (needsOnlyIndex)
                     watches.BeginAfter(query, batch.Confirmed!.Value.Index);
                 else
                     completions.NotLeader(query);

@@ -13,7 +13,13 @@ namespace ReplicatedState.Runtime.Groups;
 /// positions on every node, so any node can answer.
 /// </summary>
 internal sealed class Watches(
-    NodeContext node, ClusterGroup group, GroupMachineSlot machine, PendingWatches pending, PendingReads reads, Completions completions)
+    NodeContext node,
+    ClusterGroup group,
+    GroupMachineSlot machine,
+    CatchingUp catchingUp,
+    PendingWatches pending,
+    PendingReads reads,
+    Completions completions)
 {
     /// <summary>How long a watch waits before it gets an empty reply; half of the call's remaining time, if that is less.</summary>
     private const int WaitMsMax = 10_000;
@@ -55,7 +61,7 @@ internal sealed class Watches(
         if (watch.From.IsNow)
             reads.Add(call, ReadMode.Linearizable); // now is what a linearizable query would see
         else if (!TryAnswer(call, watch))
-            pending.Add(call, watch.EventId, nowMs + Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2));
+            pending.Add(call, watch.EventId, nowMs + WaitMsOf(call, nowMs));
     }
 
     /// <summary>Answers the watches whose events have been emitted. Does nothing while the machine is lent or busy.</summary>
@@ -106,6 +112,12 @@ internal sealed class Watches(
             watch = watch with { From = new EventPosition(watch.From.Group, watch.From.Epoch, call.WatchedTo) };
         return Answer(call, watch, evenWithNothing: true)!.Value;
     }
+
+    /// <summary>A client behind a load balancer stays with a node that is far behind, and each page would wait anew.</summary>
+    private long WaitMsOf(NodeRequest call, long nowMs) =>
+        call.IsThroughGateway && catchingUp.BehindMs >= node.Options.Raft.ElectionTimeoutMaxMs
+            ? 0
+            : Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2);
 
     /// <summary>Neither the shard nor a stream's reader may wait for a busy machine.</summary>
     private bool TryAnswer(NodeRequest call, in EventRequest watch)

@@ -136,12 +136,17 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
         Submit(new TestCall { Kind = RequestKind.Query, Consistency = consistency, Payload = Payload.Of(query), HasGateway = true });
 
     /// <summary>Starts a watch for an event of the machine.</summary>
-    public TestCall Watch(uint eventId, EventPosition from, long deadlineMs = long.MaxValue)
+    public TestCall Watch(uint eventId, EventPosition from, long deadlineMs = long.MaxValue, bool hasGateway = false)
     {
         var payload = new System.Buffers.ArrayBufferWriter<byte>();
         new EventRequest(eventId, from).Write(payload);
-        return Submit(
-            new TestCall { Kind = RequestKind.Watch, Payload = Payload.Of(payload.WrittenSpan.ToArray()), DeadlineMs = deadlineMs });
+        return Submit(new TestCall
+        {
+            Kind = RequestKind.Watch,
+            Payload = Payload.Of(payload.WrittenSpan.ToArray()),
+            DeadlineMs = deadlineMs,
+            HasGateway = hasGateway,
+        });
     }
 
     public TestCall OpenSession() => Submit(new TestCall { Kind = RequestKind.OpenSession });
