@@ -173,8 +173,8 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
     }
 
     /// <summary>
-    /// A node names its cluster only when a stream opens, so a stream to a node without one is soon opened again. After a result that can't
-    /// wait: the client would take its session into whichever cluster it finds first.
+    /// A node names its cluster only when a stream opens, so a stream to a node without one is soon opened again. After a result, it is
+    /// opened again at once, or the client would take its session into whichever cluster it finds first.
     /// </summary>
     private bool IsOutdated(CallStream stream) => _time.GetTimestamp() >= _renewAt
         || stream.Moves != _cluster.Moves
