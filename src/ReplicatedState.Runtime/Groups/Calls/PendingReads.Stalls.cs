@@ -35,7 +35,7 @@ internal sealed partial class PendingReads
     private static bool IsBeyond(ReadBatch batch, ulong applied) =>
         batch is { Confirmed: not null, EntryTerm: 0 } && !batch.IsReady(applied);
 
-    /// <summary>Only a gateway's watches go too: their clients may reach no other node. Others leave when their attempt times out.</summary>
+    /// <summary>Only a gateway's watches go too: their clients may reach no other node. Others leave after a timeout.</summary>
     private void RedirectBeyond(ulong applied, Watches watches, bool onlyOfGateway)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
