@@ -153,8 +153,6 @@ internal sealed class SchemaWriter : IDisposable
         }
 
         (_transactions, _sent) = (transactions, Math.Max(_sent, transactions));
-        if (!_isOpen)
-            Volatile.Write(ref _confirmed, transactions);
         _isNewConnection = true;
     }
 

@@ -130,6 +130,29 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
     }
 
     [SkippableFact]
+    public void A_failover_during_a_start_may_lose_the_commit_that_a_killed_node_was_waiting_for()
+    {
+        using (PostgresLogStore earlier = Open())
+            Add(earlier, "a");
+        InSchema("UPDATE log SET transactions = transactions + 1"); // only the primary has it
+        using var proxy = new CuttingProxy(Server);
+        Options.ConnectionString = proxy.ConnectionString;
+        proxy.Arm(Cut.LostRequest, request =>
+        {
+            bool isOpening = request.AsSpan().IndexOf("SET writer_id"u8) >= 0;
+            if (isOpening)
+                InSchema("UPDATE log SET transactions = transactions - 1");
+            return isOpening;
+        });
+
+        using PostgresLogStore store = Open();
+
+        Assert.False(proxy.IsArmed);
+        Add(store, "b");
+        Assert.Equal("ab", Letters(store));
+    }
+
+    [SkippableFact]
     public void A_read_only_server_is_waited_for()
     {
         Options.ReconnectTimeout = TimeSpan.Zero; // a second attempt could fail for another cause: the first one's session
