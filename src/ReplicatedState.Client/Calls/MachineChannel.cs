@@ -25,7 +25,7 @@ internal sealed class MachineChannel(
     public SessionToken SessionToken => seen.Token;
 
     public IStateMachineChannel WithSession(SessionToken token) =>
-        new MachineChannel(environment, route, new SeenHistory(token), key, caller);
+        new MachineChannel(environment, route, new SeenHistory(token, environment.Directory), key, caller);
 
     [AsyncMethodBuilder(typeof(CallTaskBuilder<>))]
     public async ValueTask<ReplyBuffer> CommandAsync(RequestBuffer request, CancellationToken cancellationToken)

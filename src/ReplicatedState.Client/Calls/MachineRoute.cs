@@ -27,6 +27,7 @@ internal sealed class MachineRoute
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync, CloseUnusedAsync, environment.Options.TimeProvider);
         Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
+        Seen = new SeenHistory(default, environment.Directory);
         SharedReads = environment.Options.OwnNode?.CreateSharedReads(machine);
 
         PreferredEndpoint AnyNode() => new(environment.Directory, environment.Options.TimeProvider);
@@ -75,7 +76,7 @@ internal sealed class MachineRoute
     public SessionPool Sessions { get; }
 
     /// <summary>The state that the calls without a session of their own have seen.</summary>
-    public SeenHistory Seen { get; } = new(default);
+    public SeenHistory Seen { get; }
 
     /// <summary>The own node's path for linearizable queries; null outside a node's process.</summary>
     public ISharedReads? SharedReads { get; }

@@ -1,9 +1,10 @@
 namespace ReplicatedState.Client.Sessions;
 
 /// <summary>Tracks up to which log index the calls of one session have seen the group's state. Safe for concurrent use.</summary>
-internal sealed class SeenHistory(SessionToken token)
+internal sealed class SeenHistory(SessionToken token, EndpointDirectory nodes)
 {
     private readonly Lock _gate = new();
+    private volatile int _moves = nodes.Moves;
     private SessionToken _token = token;
 
     // Copies for reading without the lock. The index is written first, so it is never of an earlier history than the one read before it.
@@ -26,18 +27,21 @@ internal sealed class SeenHistory(SessionToken token)
 
     /// <summary>
     /// Records the state that a reply has seen. Replies arrive in any order, so the index only grows, unless the cluster was recovered from
-    /// an older state, or the machine was retired and began anew.
+    /// an older state or replaced, or the machine was retired and began anew.
     /// </summary>
     public void Note(in EndpointReply reply)
     {
         // Most queries see nothing new, and their threads needn't meet here.
         ulong history = HistoryOf(reply.Epoch, reply.Group);
-        if (history == Volatile.Read(ref _history) && reply.Index <= Volatile.Read(ref _index))
+        if (_moves == nodes.Moves && history == Volatile.Read(ref _history) && reply.Index <= Volatile.Read(ref _index))
             return;
         lock (_gate)
         {
-            if (history > _history || (history == _history && reply.Index > _token.Index))
+            // A cluster that was formed anew may have the same epoch and group, and a shorter log.
+            int moves = nodes.Moves;
+            if (moves != _moves || history > _history || (history == _history && reply.Index > _token.Index))
                 Set(new SessionToken(reply.Group, reply.Epoch, reply.Index));
+            _moves = moves;
         }
     }
 

@@ -145,6 +145,23 @@ public sealed class SessionReadTests
     }
 
     [Fact]
+    public async Task After_a_move_to_a_cluster_of_the_same_epoch_the_token_follows_its_shorter_log()
+    {
+        var replies = new Queue<EndpointReply>([Seen(500), Seen(9), Seen(8), Seen(8)]);
+        var cluster = new ScriptedCluster(_ => replies.Dequeue());
+        await using var client = new TestClient(cluster);
+        await client.QueryAsync("q", ReadConsistency.Local);
+
+        cluster.Move();
+        await client.QueryAsync("q", ReadConsistency.Local);
+        await client.QueryAsync("q", ReadConsistency.Local);
+        IStateMachineChannel later = client.Client.Machine().WithSession(client.Client.Machine().SessionToken);
+        (await later.QueryAsync(TestClient.Request("q"), ReadConsistency.Local, default)).Dispose();
+
+        Assert.Equal((9UL, 9UL), (client.Client.Machine().SessionToken.Index, later.SessionToken.Index));
+    }
+
+    [Fact]
     public async Task A_token_that_the_group_never_issued_is_reported_once_and_dropped()
     {
         var cluster = new ScriptedCluster(sent =>
