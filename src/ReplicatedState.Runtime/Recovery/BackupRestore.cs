@@ -43,7 +43,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             epoch is null || (epoch > saved && epoch - saved <= EpochStepMax),
             $"the backup is of epoch {saved}, so the new epoch must be from {saved + 1} to {saved + EpochStepMax}");
         // Checked before the lock too, so that a mistyped path gets no lock file.
-        if (disk.DirectoryExists(path) && !disk.FileExists(Path.Combine(path, "LOCK")))
+        if (disk.DirectoryExists(path) && !disk.FileExists(Path.Combine(path, DataDirectory.LockName)))
             RequireEmpty(path);
         using DataDirectory directory = DataDirectory.Open(disk, path);
         RequireEmpty(directory.Path);
@@ -65,8 +65,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
 
     private void RequireEmpty(string path)
     {
-        // The root of a new volume has lost+found.
-        if (disk.ListFiles(path).Concat(disk.ListDirectories(path)).Except(["LOCK", "lost+found"]).FirstOrDefault() is { } found)
+        if (DataDirectory.FindContent(disk, path) is { } found)
             throw new StorageFailedException($"The directory {path} isn't empty: it holds {found}. Nothing was changed.");
     }
 

@@ -101,10 +101,26 @@ public sealed class DataDirectoryTests
     }
 
     [Fact]
-    public void Data_without_an_identity_is_refused()
+    public void Empty_volumes_for_the_log_and_the_snapshots_are_no_data()
     {
         using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
-        _disk.CreateDirectory(directory.LogPath);
+        _disk.CreateDirectory($"{directory.LogPath}/lost+found");
+        _disk.CreateDirectory(directory.SnapshotPath);
+        Assert.Null(directory.ReadIdentity());
+        Assert.Null(DataDirectory.FindContent(_disk, DataPath));
+    }
+
+    [Theory]
+    [InlineData("raft/FORMAT")]
+    [InlineData("raft/seg/1")]
+    [InlineData("snap/1/2.snap")]
+    [InlineData("keys")]
+    public void Data_without_an_identity_is_refused(string file)
+    {
+        using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
+        _disk.CreateDirectory(Path.GetDirectoryName($"{DataPath}/{file}")!);
+        _disk.Replace($"{DataPath}/{file}", "data"u8);
+        Assert.Equal(file.Split('/')[0], DataDirectory.FindContent(_disk, DataPath));
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(directory.ReadIdentity);
         Assert.Contains("holds data but no node.json", refusal.Message, StringComparison.Ordinal);
     }

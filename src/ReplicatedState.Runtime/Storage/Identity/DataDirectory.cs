@@ -20,6 +20,10 @@ namespace ReplicatedState.Runtime.Storage;
 public sealed class DataDirectory : IDisposable
 {
     internal const string KeysName = "keys";
+    internal const string LockName = "LOCK";
+
+    private const string LogName = "raft";
+    private const string SnapshotName = "snap";
 
     private readonly IDisposable _lock;
     private readonly string _identityPath;
@@ -42,10 +46,10 @@ public sealed class DataDirectory : IDisposable
     public string Path { get; }
 
     /// <summary>The log store's directory.</summary>
-    public string LogPath => System.IO.Path.Combine(Path, "raft");
+    public string LogPath => System.IO.Path.Combine(Path, LogName);
 
     /// <summary>The snapshot store's directory.</summary>
-    public string SnapshotPath => System.IO.Path.Combine(Path, "snap");
+    public string SnapshotPath => System.IO.Path.Combine(Path, SnapshotName);
 
     /// <summary>The directory for the records of quarantines and lost entries.</summary>
     internal string DistrustPath => System.IO.Path.Combine(Path, "distrust");
@@ -78,7 +82,7 @@ public sealed class DataDirectory : IDisposable
     {
         string full = System.IO.Path.GetFullPath(path);
         disk.CreateDirectory(full);
-        return new DataDirectory(disk, full, disk.Lock(System.IO.Path.Combine(full, "LOCK")));
+        return new DataDirectory(disk, full, disk.Lock(System.IO.Path.Combine(full, LockName)));
     }
 
     /// <summary>The stored identity; null if the directory was never formatted.</summary>
@@ -86,7 +90,7 @@ public sealed class DataDirectory : IDisposable
     public NodeIdentity? ReadIdentity()
     {
         NodeIdentity? identity = _identity.Read();
-        if (identity is null && (Disk.DirectoryExists(LogPath) || Disk.DirectoryExists(SnapshotPath)))
+        if (identity is null && (NamesIn(Disk, LogPath).Any() || NamesIn(Disk, SnapshotPath).Any() || Disk.FileExists(KeysPath)))
         {
             throw new StorageFailedException(
                 $"The data directory {Path} holds data but no node.json, so it isn't known which node's data it is. "
@@ -105,4 +109,17 @@ public sealed class DataDirectory : IDisposable
 
     /// <summary>Unlocks the directory.</summary>
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>The name of something that a new data directory lacks, or null. Its log and snapshots may have empty volumes.</summary>
+    internal static string? FindContent(IDisk disk, string path) => NamesIn(disk, path).FirstOrDefault(name => name switch
+    {
+        LockName => false,
+        LogName or SnapshotName when System.IO.Path.Combine(path, name) is var folder && disk.DirectoryExists(folder) =>
+            NamesIn(disk, folder).Any(),
+        _ => true,
+    });
+
+    /// <summary>The root of a new volume has lost+found.</summary>
+    private static IEnumerable<string> NamesIn(IDisk disk, string path) =>
+        disk.ListFiles(path).Concat(disk.ListDirectories(path)).Except(["lost+found"]);
 }

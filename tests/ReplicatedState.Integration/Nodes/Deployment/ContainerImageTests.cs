@@ -148,9 +148,10 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         await Programs.RunAsync("chown", [$"{image.User}", .. Directory.GetFiles(backups)]);
 
         volume = await host.NewVolumeAsync(image.User);
+        foreach (string folder in (string[])["raft", "snap"])
+            Directory.Move(await host.NewVolumeAsync(image.User), $"{volume}/{folder}"); // as if it had a volume of its own
         await RsctlAsync("backup", "restore", "/backups");
         await RsctlAsync("recover", "force-new-cluster", "--yes");
-        await Programs.RunAsync("mkdir", "-m", "700", $"{volume}/raft/lost+found"); // as if the log had a volume of its own
         node = await host.StartAsync("node", image, (volume, Data));
         await node.ReadyAsync();
 
