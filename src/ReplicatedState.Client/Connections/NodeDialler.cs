@@ -27,8 +27,29 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
     /// tells why.
     /// </summary>
     /// <exception cref="RpcException">The node is unreachable.</exception>
-    public async Task<IDialledStream> OpenAsync(
-        StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
+    public Task<IDialledStream> OpenAsync(StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
+        DialAsync(name, headers, greeting, mayFallBack: true, cancellation);
+
+    /// <summary>Opens the successor of a working stream. If that one doesn't use gRPC, the node needn't be asked again.</summary>
+    public Task<IDialledStream> RenewAsync(
+        IDialledStream present,
+        StreamName name,
+        Metadata headers,
+        IOutgoingMessage? greeting,
+        bool mayFallBack,
+        CancellationToken cancellation) =>
+        settings.Upgrades.FirstOrDefault(upgrade => upgrade.Name == present.Transport) is { } known
+            ? known.OpenAsync(address, settings, name, headers, greeting, cancellation)
+            : DialAsync(name, headers, greeting, mayFallBack, cancellation);
+
+    /// <summary>Makes the next stream resolve the name again, unless a stream still uses the connection.</summary>
+    public void CloseIfUnused() => _grpc.CloseIfUnused();
+
+    /// <inheritdoc/>
+    public void Dispose() => _grpc.Dispose();
+
+    private async Task<IDialledStream> DialAsync(
+        StreamName name, Metadata headers, IOutgoingMessage? greeting, bool mayFallBack, CancellationToken cancellation)
     {
         // An attempt that an upgrade used up is followed by one without offers.
         TransportUpgrade? upgrade = Interlocked.Exchange(ref _unanswered, null);
@@ -60,25 +81,14 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
             }
         }
 
+        if (!mayFallBack)
+            throw new RpcException(new Status(StatusCode.Unavailable, $"{upgrade!.Name} doesn't pass", failure));
         GrpcDialledStream fallback = await GrpcDialledStream.OpenAsync(_grpc, name, headers, greeting, cancellation).ConfigureAwait(false);
         HasAnswered = fallback.IsFallback = true;
         if (!Interlocked.Exchange(ref _hasWarned, true))
             LogFallback(logger, address, upgrade!.Name, failure is null ? "no answer" : ConnectionFailure.Reason(failure));
         return fallback;
     }
-
-    /// <summary>Opens the successor of a working stream. If that one doesn't use gRPC, the node needn't be asked again.</summary>
-    public Task<IDialledStream> RenewAsync(
-        IDialledStream present, StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation) =>
-        settings.Upgrades.FirstOrDefault(upgrade => upgrade.Name == present.Transport) is { } known
-            ? known.OpenAsync(address, settings, name, headers, greeting, cancellation)
-            : OpenAsync(name, headers, greeting, cancellation);
-
-    /// <summary>Makes the next stream resolve the name again, unless a stream still uses the connection.</summary>
-    public void CloseIfUnused() => _grpc.CloseIfUnused();
-
-    /// <inheritdoc/>
-    public void Dispose() => _grpc.Dispose();
 
     [LoggerMessage(
         83,

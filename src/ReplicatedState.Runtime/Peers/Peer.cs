@@ -99,8 +99,13 @@ internal sealed class Peer : IDisposable
     /// <summary>Records that the control stream is open.</summary>
     public void IsUp(Greeting greeting)
     {
-        Interlocked.Increment(ref _connects);
-        EntryLaneBrokeAtMs = long.MinValue;
+        // A renewed stream takes over from one that is still open.
+        if (Greeting is null)
+        {
+            Interlocked.Increment(ref _connects);
+            EntryLaneBrokeAtMs = long.MinValue;
+        }
+
         Greeting = greeting;
         Volatile.Write(ref _trouble, null);
     }

@@ -29,7 +29,7 @@ internal sealed partial class LaneSender
             while (present.IsFallback && !serving.IsCancellationRequested
                 && await Task.WhenAny(aged, Task.Delay(FallbackDelay, _time, serving)).ConfigureAwait(false) != aged)
             {
-                if ((await TryGreetAsync(present, serving).ConfigureAwait(false)).Stream is { } next)
+                if ((await TryGreetAsync(present, mayFallBack: false, serving).ConfigureAwait(false)).Stream is { } next)
                     return next;
             }
 
@@ -51,7 +51,7 @@ internal sealed partial class LaneSender
         long beganAt = _time.GetTimestamp();
         for (bool isFirst = true; !serving.IsCancellationRequested; isFirst = false)
         {
-            (IDialledStream? next, Exception? failure) = await TryGreetAsync(present, serving).ConfigureAwait(false);
+            (IDialledStream? next, Exception? failure) = await TryGreetAsync(present, mayFallBack: true, serving).ConfigureAwait(false);
             TimeSpan left = (_options.Connections.MaxAge / 2) - _time.GetElapsedTime(beganAt);
 
             // A lane that goes down is dialled again, which reports the cause.
@@ -66,14 +66,15 @@ internal sealed partial class LaneSender
         return null;
     }
 
-    private async Task<(IDialledStream? Stream, Exception? Failure)> TryGreetAsync(IDialledStream present, CancellationToken serving)
+    private async Task<(IDialledStream? Stream, Exception? Failure)> TryGreetAsync(
+        IDialledStream present, bool mayFallBack, CancellationToken serving)
     {
         try
         {
             serving.ThrowIfCancellationRequested();
             using var timeout = new CancellationTokenSource(_options.Timeout, _time);
             using var opening = CancellationTokenSource.CreateLinkedTokenSource(serving, timeout.Token);
-            return (await GreetAsync(present, opening.Token).ConfigureAwait(false), null);
+            return (await GreetAsync(present, mayFallBack, opening.Token).ConfigureAwait(false), null);
         }
         catch (Exception failure)
         {

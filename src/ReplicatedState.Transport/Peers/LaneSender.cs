@@ -135,7 +135,7 @@ internal sealed partial class LaneSender : IDisposable
     {
         try
         {
-            return await GreetAsync(present: null, cancellation).ConfigureAwait(false);
+            return await GreetAsync(present: null, mayFallBack: true, cancellation).ConfigureAwait(false);
         }
         catch
         {
@@ -144,7 +144,7 @@ internal sealed partial class LaneSender : IDisposable
         }
     }
 
-    private async Task<IDialledStream> GreetAsync(IDialledStream? present, CancellationToken cancellation)
+    private async Task<IDialledStream> GreetAsync(IDialledStream? present, bool mayFallBack, CancellationToken cancellation)
     {
         _isRefused = false;
         var headers = new Metadata();
@@ -155,7 +155,7 @@ internal sealed partial class LaneSender : IDisposable
         hello.Add(frame);
         IDialledStream stream = present is null
             ? await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
-            : await _node.RenewAsync(present, LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false);
+            : await _node.RenewAsync(present, LaneNames.Of(_lane), headers, hello, mayFallBack, cancellation).ConfigureAwait(false);
         hello.Clear();
         try
         {

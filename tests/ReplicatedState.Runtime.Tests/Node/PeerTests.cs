@@ -1,13 +1,30 @@
 using System.Collections.Concurrent;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
 public sealed class PeerTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    [Fact]
+    public void A_renewed_stream_is_no_reconnect()
+    {
+        TestCluster cluster = TestCluster.Formed(2);
+        Peer peer = cluster.Nodes[0].Running!.RunningParts.Peers.All[0];
+        (Greeting greeting, long before) = (peer.Greeting!, peer.Reconnects);
+
+        peer.IsUp(greeting);
+        Assert.Equal(before, peer.Reconnects);
+
+        peer.IsDown(nowMs: 0);
+        peer.IsUp(greeting);
+        Assert.Equal(before + 1, peer.Reconnects);
+    }
 
     [Fact]
     public async Task A_heartbeat_does_not_wait_while_another_lane_writes()

@@ -79,12 +79,14 @@ public sealed class TcpUpgradeTests
                 else
                     Interlocked.Increment(ref refused);
             }));
-        host.Transport.Start(new RecordingReceiver());
+        var receiver = new RecordingReceiver();
+        host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
         using IPeerLink link = host.Transport.Connect(host.Address, dialler);
         await host.LoggedAsync("is up (gRPC)", times: 3);
         await Wait.UntilAsync(() => Volatile.Read(ref refused) >= 18, "the lanes try TCP again");
         Assert.InRange(host.Log.Lines.Count(line => line.Text.Contains("is reached only over gRPC", StringComparison.Ordinal)), 1, 3);
+        Assert.Equal(3, receiver.Streams.Count); // a replacement would hold up the lane for a round trip
 
         Volatile.Write(ref passesTcp, true);
 
