@@ -5,7 +5,6 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.SystemGroup.Commands;
-using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Administration;
 
@@ -15,7 +14,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// (<see cref="GroupReconciler"/>), and the order is done when all groups match them. Changes are made one at a time: the next one waits
 /// until the groups have followed the one before.
 /// </remarks>
-internal sealed class MembershipOrders(
+internal sealed partial class MembershipOrders(
     NodeContext node, ClusterView view, PeerRegistry peers, HeardGreetings greetings, GroupReconciler groups, QuorumCheck quorum)
 {
     private const int RepeatAfterMs = 1000;
@@ -38,6 +37,14 @@ internal sealed class MembershipOrders(
         // Two ids with one name are both leaving when a readmission is called off.
         if (member is { Standing: not MemberStanding.Leaving } && !open.Order.MemberId.IsNone && member.Id != open.Order.MemberId)
             return OfNamesake(open, cluster, name);
+
+        // A new leader may have the member's addition in its log, and not yet in its records.
+        if (member is null && open.Order.Action != AdministrationAction.AddMember && !AreApplied(system, cluster))
+        {
+            open.Obstacle = InProgress(cluster);
+            return null;
+        }
+
         try
         {
             return open.Order.Action switch
@@ -53,45 +60,6 @@ internal sealed class MembershipOrders(
             // The rules that will decide about the entry are checked before it is proposed.
             return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, rejection.Message);
         }
-    }
-
-    private AdministrationOutcome? Add(OpenOrder open, GroupReplica system, SystemState cluster, string name, Member? member, long nowMs)
-    {
-        if (member is { Standing: not MemberStanding.Leaving })
-        {
-            // A repeated request waits for the same end, as long as the groups are still adding the member.
-            bool isOwn = open.Joining == member.Id || (open.IsBegun && open.Order.AsLearner == (member.Standing == MemberStanding.Learner));
-            if (isOwn || (!IsReached(cluster) && MayBeArriving(system, member, open.Order)))
-            {
-                (open.Joining, open.IsBegun) = (member.Id, true);
-                return DoneWhenReached(cluster, $"'{name}' is a member.");
-            }
-
-            string exists = $"The cluster has a member '{name}' with the id {member.Id}.";
-            return open is { IsBegun: true, Order.AsLearner: true }
-                ? new(AdministrationStatus.OutcomeUnknown, $"{exists} It votes: another order has added or promoted it.")
-                : AdministrationOutcome.Refuse(AdministrationRefusal.MemberExists, exists);
-        }
-
-        if (!open.Joining.IsNone)
-            return AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, $"The addition was called off: '{name}' has been removed.");
-        if (MustWait(open, system, cluster, nowMs))
-            return null;
-        if (NewcomerNamed(cluster, name) is not { } greeting)
-        {
-            open.Obstacle = NotSeen(cluster, name);
-            return null;
-        }
-
-        if (open.Order.Address is { } address && !NamedAddress.MayBe(address, greeting.PeerAddress))
-            return AdministrationOutcome.Refuse(
-                AdministrationRefusal.Rejected,
-                $"'{name}' says that it is reached at {greeting.PeerAddress}, and the request says {address}. "
-                + "Correct the request, or the node's bind_port, advertise_addr or advertise_port.");
-        Member added = Founding.Describe(greeting) with { Standing = open.Order.AsLearner ? MemberStanding.Learner : MemberStanding.Voter };
-        _ = cluster.Add(added, index: 0, groups.Level);
-        Propose(open, system, cluster, new AddMember(added), nowMs);
-        return null;
     }
 
     private AdministrationOutcome? Remove(OpenOrder open, GroupReplica system, SystemState cluster, string name, Member? member, long nowMs)
@@ -152,7 +120,11 @@ internal sealed class MembershipOrders(
         if (member is null)
             return Unknown(name);
         if (member.Standing == MemberStanding.Voter)
+        {
+            open.IsBegun = true; // a repeated request waits for the same end
             return DoneWhenReached(cluster, $"'{name}' is a voter.");
+        }
+
         if (MustWait(open, system, cluster, nowMs))
             return null;
         _ = cluster.Promote(member.Id, index: 0);
@@ -224,17 +196,19 @@ internal sealed class MembershipOrders(
     /// <summary>True if the groups still follow an earlier change, or the records don't show it yet.</summary>
     private bool MustWait(OpenOrder open, GroupReplica system, SystemState cluster, long nowMs, bool overtakes = false)
     {
-        GroupStatus status = system.Status;
-        bool areRecordsCurrent = status.Applied == status.LastIndex
-            && ReferenceEquals(cluster, view.State)
-            && (cluster.MembershipIndex != _proposed.MembershipIndex || nowMs >= _proposed.UntilMs);
+        bool areRecordsCurrent =
+            AreApplied(system, cluster) && (cluster.MembershipIndex != _proposed.MembershipIndex || nowMs >= _proposed.UntilMs);
         if (open.IsProposed || (areRecordsCurrent && (overtakes || IsReached(cluster))))
             return false;
-        open.Obstacle = AdministrationOutcome.Refuse(
-            AdministrationRefusal.ChangeInProgress,
-            $"The groups still follow an earlier change of the cluster's members.{Delay(cluster)}");
+        open.Obstacle = InProgress(cluster);
         return true;
     }
+
+    private bool AreApplied(GroupReplica system, SystemState cluster) =>
+        system.Status is var status && status.Applied == status.LastIndex && ReferenceEquals(cluster, view.State);
+
+    private AdministrationOutcome InProgress(SystemState cluster) => AdministrationOutcome.Refuse(
+        AdministrationRefusal.ChangeInProgress, $"The groups still follow an earlier change of the cluster's members.{Delay(cluster)}");
 
     /// <summary>What a change may be waiting for, as sentences that each begin with a space.</summary>
     private string Delay(SystemState cluster) => string.Concat(cluster.Members.Values.Select(member =>
@@ -260,28 +234,6 @@ internal sealed class MembershipOrders(
     /// The system group is the last to promote a member. Until then its addition is the change under way, which never ends if it is lost.
     /// </summary>
     private static bool HasArrivedAsVoter(GroupReplica system, RaftId id) => system.Status.Configuration.IsVoter(id);
-
-    private static bool MayBeArriving(GroupReplica system, Member member, AdministrationOrder order) =>
-        member.Standing == MemberStanding.Learner
-            ? order.AsLearner && !system.Status.CommittedConfiguration.Learners.Contains(member.Id)
-            : !order.AsLearner && !system.Status.CommittedConfiguration.IsVoter(member.Id);
-
-    private Greeting? NewcomerNamed(SystemState cluster, string name) =>
-        greetings.NewcomerNamed(name) is { } greeting
-        && (greetings.HasStreamFrom(greeting.Node) || peers.Find(greeting.Node) is { IsConnected: true })
-        && !cluster.Members.ContainsKey(greeting.Node)
-        && !cluster.Removed.Contains(greeting.Node)
-            ? greeting
-            : null;
-
-    private AdministrationOutcome NotSeen(SystemState cluster, string name) => AdministrationOutcome.Refuse(
-        AdministrationRefusal.NodeNotSeen,
-        greetings.Latest.Any(heard => heard.Name == name && cluster.Removed.Contains(heard.Node))
-            ? $"The node called '{name}' was removed. Empty its data directory, and start it with members of this cluster as its peers."
-            : greetings.NewcomerNamed(name) is not null
-            ? $"The node called '{name}' was heard of, but isn't connected: start it, or see its log."
-            : $"No node called '{name}' has been heard of: it has to run with an empty data directory, "
-                + "and to name members of this cluster as its peers. If it does, its log says why it can't connect.");
 
     /// <summary>Unless this node has seen the order's member, the asked node may have lagged, and the new member may be meant.</summary>
     private static AdministrationOutcome OfNamesake(OpenOrder open, SystemState cluster, string name) =>

@@ -26,6 +26,49 @@ public sealed class RepeatedOrderTests
     }
 
     [Fact]
+    public void A_new_leader_removes_a_member_whose_addition_it_has_not_applied_yet()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode[] others = [.. cluster.Nodes.Where(node => node != leader)];
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        cluster.RunFor(1_000);
+        ulong before = leader.Group(SystemMachine.MachineName)!.LastIndex;
+        Array.ForEach(others, node => cluster.Network.Cut(node.Address, leader.Address)); // so that nobody learns of a commit
+        leader.Administer(AdministrationAction.AddMember, newcomer.Name, asLearner: true);
+        cluster.StepUntil(() => others.All(node => node.Group(SystemMachine.MachineName)!.LastIndex > before));
+        leader.Kill();
+        cluster.StepUntil(() => others.Any(static node => node.Leads(SystemMachine.MachineName)));
+        TestNode next = others.Single(static node => node.Leads(SystemMachine.MachineName));
+        Assert.Equal(3, next.Running!.Status.Members.Count);
+
+        TestNode.Order removal = next.Administer(AdministrationAction.RemoveMember, newcomer.Name);
+
+        MembershipSteps.Done(cluster, removal);
+        Assert.Equal($"'{newcomer.Name}' has left.", removal.Outcome!.Message);
+    }
+
+    [Fact]
+    public void A_repeated_promotion_that_does_not_end_in_time_says_that_it_may_go_on()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode learner = cluster.AddNewcomer();
+        learner.Start();
+        MembershipSteps.Done(cluster, leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true));
+        learner.Kill();
+        cluster.RunFor(3_000);
+
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            TestNode.Order promotion = leader.Administer(AdministrationAction.PromoteMember, learner.Name, timeoutMs: 2_000);
+            cluster.RunUntil(() => promotion.Outcome is not null);
+            Assert.Equal(AdministrationStatus.OutcomeUnknown, promotion.Outcome!.Status);
+        }
+    }
+
+    [Fact]
     public void A_leader_that_has_removed_a_member_says_so()
     {
         TestCluster cluster = TestCluster.Formed(3);
