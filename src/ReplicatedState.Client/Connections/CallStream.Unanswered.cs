@@ -116,6 +116,7 @@ internal sealed partial class CallStream
             Remove(pending.Id);
             NoteAbandoned(pending);
             wasSent = WasSent(pending);
+            _hasHeldUpCall |= pending.Kind == ClientCallKind.Query; // some callers limit a query by its token alone
             isWithdrawn = wasSent && TryWithdraw(pending);
         }
 
@@ -132,7 +133,6 @@ internal sealed partial class CallStream
     /// <summary>Frees unsent calls that nobody waits for. While a node doesn't read, callers with short deadlines pile them up.</summary>
     private void NoteAbandoned(PendingReply pending)
     {
-        _hasHeldUpCall = true;
         bool wasSent = WasSent(pending);
         _lastAbandoned = Math.Max(_lastAbandoned, pending.Id);
         if ((wasSent || IsOpening) && pending.Kind != ClientCallKind.Watch && IsHeldUp(pending))
@@ -202,6 +202,7 @@ internal sealed partial class CallStream
             {
                 PendingReply pending = Remove(id)!;
                 NoteAbandoned(pending);
+                _hasHeldUpCall = true;
                 pending.Settle(WasSent(pending) ? EndpointReply.Lost(Overdue) : EndpointReply.NotSent(Overdue));
             }
 

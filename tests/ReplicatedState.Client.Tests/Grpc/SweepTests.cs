@@ -56,6 +56,22 @@ public sealed class SweepTests : IDisposable
         Assert.True(_stream.IsNodeUnavailable);
     }
 
+    [Theory]
+    [InlineData(ClientCallKind.Query, true)]
+    [InlineData(ClientCallKind.Watch, false)]
+    [InlineData(ClientCallKind.Command, false)]
+    public async Task Of_cancelled_calls_only_a_query_counts_against_its_node(ClientCallKind kind, bool counts)
+    {
+        Open();
+        using var caller = new CancellationTokenSource();
+        _ = Send(kind, timeoutMs: 50_000, cancellation: caller.Token);
+        await caller.CancelAsync();
+
+        _stream.AvoidNode();
+
+        Assert.Equal(counts, _stream.IsNodeUnavailable);
+    }
+
     [Fact]
     public async Task Watches_wake_the_client_only_at_their_deadlines()
     {
