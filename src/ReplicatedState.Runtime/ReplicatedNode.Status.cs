@@ -48,6 +48,10 @@ public sealed partial class ReplicatedNode
     /// <summary>Whether this node leads a machine, as far as it knows. Any thread.</summary>
     internal bool Leads(string? machine) => _parts?.Groups.Find(machine)?.LastStatus.Role == RaftRole.Leader;
 
+    /// <summary>Whether this node knows of a leader of a machine that isn't at an address for peers. Any thread.</summary>
+    internal bool IsLedElsewhere(string? machine, string address) =>
+        Leads(machine) || (_parts?.Groups.Find(machine)?.Parts.Completions.LeaderAddress is { } leader && leader != address);
+
     /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
     internal bool Serves(string? machine) => Serving(machine) is not null;
 

@@ -45,21 +45,40 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         reply.Body.Dispose();
     }
 
-    private ValueTask<EndpointReply> SendAsync(NodeRequest call, string address)
+    private async ValueTask<EndpointReply> SendAsync(NodeRequest call, string address)
     {
         try
         {
             IClientEndpoint? leader =
                 call.Kind == RequestKind.Page ? nodes.Client.EndpointAt(address) : nodes.Client.LeaderAt(address, call.Machine);
-            leader?.Encourage();
-            return leader is not null
-                ? leader.SendAsync(RequestOf(call), CancellationToken.None)
-                : ValueTask.FromResult(EndpointReply.NotSent("its address can't be used"));
+            if (leader is null)
+                return EndpointReply.NotSent("its address can't be used");
+            leader.Encourage();
+            if (call.Kind is RequestKind.Query or RequestKind.Watch)
+                return await ReadAsync(call, leader, address).ConfigureAwait(false);
+            CancellationToken withdrawal = call.Kind == RequestKind.Command ? _withdrawals.Watch(call, () => call.IsAbandoned) : default;
+            return await leader.SendAsync(RequestOf(call, withdrawal), CancellationToken.None).ConfigureAwait(false);
         }
         catch (OutOfMemoryException)
         {
-            return ValueTask.FromResult(EndpointReply.Lost("this node lacks memory")); // the call may be queued already
+            return EndpointReply.Lost("this node lacks memory"); // the call may be queued already
         }
+    }
+
+    /// <summary>A former leader may be frozen. A read can be repeated anywhere, so it doesn't wait to find that out.</summary>
+    private async Task<EndpointReply> ReadAsync(NodeRequest call, IClientEndpoint leader, string address)
+    {
+        CancellationToken withdrawal = _withdrawals.Watch(call, () => call.IsAbandoned || node.IsLedElsewhere(call.Machine, address));
+        Task<EndpointReply> reply = leader.SendAsync(RequestOf(call, withdrawal), CancellationToken.None).AsTask();
+        await ((Task)reply).WaitAsync(withdrawal).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A client that has given up still releases a paged result, and would take a refusal for a reason to reconnect.
+        if (reply.IsCompleted || call.IsAbandoned)
+            return await reply.ConfigureAwait(false);
+        _ = DiscardAsync();
+        return EndpointReply.Lost("another node leads");
+
+        async Task DiscardAsync() => (await reply.ConfigureAwait(false)).Body.Dispose();
     }
 
     private void TrackCursor(NodeRequest call, in EndpointReply reply, string address)
@@ -75,7 +94,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         }
     }
 
-    private ClientRequest RequestOf(NodeRequest call) => new()
+    private ClientRequest RequestOf(NodeRequest call, CancellationToken withdrawal) => new()
     {
         Kind = (ClientCallKind)call.Kind,
         Machine = call.Machine,
@@ -91,7 +110,7 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         TraceParent = call.TraceParent,
         ResultSizeMax = (uint)call.ReplySizeMax,
         Payload = call.Payload.Memory,
-        Withdrawal = call.Kind is RequestKind.Command or RequestKind.Query ? _withdrawals.Watch(call) : default,
+        Withdrawal = withdrawal,
         Timeout = TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs)),
     };
 

@@ -2,21 +2,21 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.AspNetCore.Gateway;
 
-/// <summary>Notices forwarded calls whose callers have given up, so that an overloaded leader doesn't work for them. Any thread.</summary>
-/// <remarks>Calls only say so when they are asked. The timer runs only while some are under way.</remarks>
+/// <summary>Notices forwarded calls that have become useless, such as those whose callers have given up. Any thread.</summary>
+/// <remarks>Nothing reports that, so it is polled. The timer runs only while calls are under way.</remarks>
 internal sealed class Withdrawals(TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
-    private readonly Dictionary<NodeRequest, CancellationTokenSource> _calls = [];
+    private readonly Dictionary<NodeRequest, (Func<bool> IsUseless, CancellationTokenSource Withdrawal)> _calls = [];
     private Task? _poll;
 
-    /// <summary>Returns a token that is cancelled soon after the call is abandoned.</summary>
-    public CancellationToken Watch(NodeRequest call)
+    /// <summary>Returns a token that is cancelled soon after the call has become useless.</summary>
+    public CancellationToken Watch(NodeRequest call, Func<bool> isUseless)
     {
         var withdrawal = new CancellationTokenSource();
         lock (_calls)
         {
-            _calls.Add(call, withdrawal);
+            _calls.Add(call, (isUseless, withdrawal));
             _poll ??= PollAsync();
         }
 
@@ -35,7 +35,7 @@ internal sealed class Withdrawals(TimeProvider time)
         try
         {
             await Task.Delay(Interval, time).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            Array.ForEach(FindAbandoned(), static withdrawal => withdrawal.Cancel());
+            Array.ForEach(FindUseless(), static withdrawal => withdrawal.Cancel());
         }
         finally
         {
@@ -44,9 +44,9 @@ internal sealed class Withdrawals(TimeProvider time)
         }
     }
 
-    private CancellationTokenSource[] FindAbandoned()
+    private CancellationTokenSource[] FindUseless()
     {
         lock (_calls)
-            return [.. _calls.Where(static call => call.Key.IsAbandoned).Select(static call => call.Value)];
+            return [.. _calls.Values.Where(static call => call.IsUseless()).Select(static call => call.Withdrawal)];
     }
 }

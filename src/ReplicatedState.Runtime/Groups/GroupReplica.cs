@@ -107,7 +107,7 @@ internal sealed partial class GroupReplica
         _core.Tick();
         Parts.Proposals.Expire(nowMs);
         Parts.Reads.ExpireAt(nowMs, Parts.Machine.Applied);
-        Parts.Reads.RedirectStalled(_core, Parts.Watches, Parts.Machine.Applied, Parts.CatchingUp.BehindMs, nowMs);
+        Parts.Reads.RedirectStalled(_core, Parts.Watches, Parts.Machine.Applied, Parts.CatchingUp, nowMs);
         Parts.Watches.Expire(nowMs);
         Parts.Reports.Update(_core, nowMs);
         Parts.Succession.Look(_core.Status.Applied, nowMs);
@@ -129,6 +129,7 @@ internal sealed partial class GroupReplica
         else if (Parts.CatchingUp.IsQuestionDue(nowMs) || Parts.FollowerReads.IsProbeDue(nowMs))
             Parts.Reads.AskForIndex(_core);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
+        Parts.Completions.OnSilence(Parts.CatchingUp.SilenceMs);
         Parts.FollowerReads.Look();
         Parts.Status.OnTick(nowMs);
         Parts.Quiescence.OnTick(nowMs);

@@ -64,6 +64,27 @@ public sealed class DistrustedWatchTests : IDisposable
     }
 
     [Fact]
+    public void It_stops_sending_reads_to_a_leader_that_was_lost_without_an_election()
+    {
+        TestCluster cluster =
+            DivergingCluster.Start(3, out TestNode diverging, DivergingCluster.Raft with { ReinstallQuarantined = false });
+        DivergingTally.Divergence = 1;
+        cluster.Leader.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        foreach (TestNode other in cluster.Nodes.Where(node => node != diverging))
+            other.Kill();
+        cluster.RunFor(DivergingCluster.Raft.ElectionTimeoutMaxMs);
+        Assert.Equal(ReplyStatus.NotLeader, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
+
+        cluster.RunFor(5 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
+
+        Assert.Equal(ReplyStatus.MachineHalted, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
+        TestCall query = diverging.QueryThroughGateway(Tally.TotalOf("a"), ReadConsistency.Local);
+        cluster.RunUntil(() => query.IsComplete);
+        Assert.Equal(ReplyStatus.MachineHalted, query.Status);
+    }
+
+    [Fact]
     public void A_leader_that_is_not_trusted_lets_its_watches_wait_for_its_successor()
     {
         TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);

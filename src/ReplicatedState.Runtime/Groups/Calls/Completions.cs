@@ -25,6 +25,7 @@ internal sealed class Completions(
     private ulong _leader;
     private long _electionEndsMs = ElectionEndsMs(node, node.Clock.MonotonicMs);
     private bool _leads;
+    private volatile bool _isLeaderLost;
     private int _calls;
 
     /// <summary>Counts the calls.</summary>
@@ -33,8 +34,13 @@ internal sealed class Completions(
     /// <summary>The other node that leads the group, as far as the shard knows; none if this node leads. Any thread.</summary>
     public RaftId Leader => new(Volatile.Read(ref _leader));
 
+    /// <summary>The address for peers of <see cref="Leader"/>; null if there is none. Any thread.</summary>
+    public string? LeaderAddress => AddressOf(Leader);
+
+    private bool HasOtherLeader => !Leader.IsNone && !_isLeaderLost;
+
     /// <summary>Whether another node leads, or an election may still choose one. Any thread.</summary>
-    private bool ExpectsOtherLeader => !Leader.IsNone || node.Clock.MonotonicMs < Volatile.Read(ref _electionEndsMs);
+    private bool ExpectsOtherLeader => HasOtherLeader || node.Clock.MonotonicMs < Volatile.Read(ref _electionEndsMs);
 
     /// <summary>Takes the other node that leads the group; none if this node leads, or none does.</summary>
     public void OnLeaderChanged(RaftId other, bool leads, bool isTrusted, long nowMs)
@@ -46,6 +52,9 @@ internal sealed class Completions(
         _leads = leads;
         Volatile.Write(ref _leader, other.Value);
     }
+
+    /// <summary>Takes the time since the leader was heard. A replica that may not campaign never forgets its last leader.</summary>
+    public void OnSilence(long silenceMs) => _isLeaderLost = silenceMs >= ElectionEndsMs(node, nowMs: 0);
 
     /// <summary>Lets the watches that this replica can't serve wait for an election.</summary>
     public void ExpectOtherLeader(long nowMs) => Volatile.Write(ref _electionEndsMs, ElectionEndsMs(node, nowMs));
@@ -116,7 +125,7 @@ internal sealed class Completions(
             Status = ReplyStatus.NotLeader,
             Message = $"Node {member?.Name ?? leader.ToString()} leads group {group}.",
             LeaderName = member?.Name,
-            LeaderAddress = peers.Find(leader)?.Greeting?.PeerAddress ?? member?.PeerAddress, // a move is recorded later
+            LeaderAddress = AddressOf(leader),
         });
     }
 
@@ -139,12 +148,15 @@ internal sealed class Completions(
     private bool IsForLeaderAfterHalt(NodeRequest request) => request switch
     {
         { Kind: RequestKind.Watch, IsBoundToReplica: false } => ExpectsOtherLeader,
-        { Kind: RequestKind.Query, IsThroughGateway: true } => !Leader.IsNone,
+        { Kind: RequestKind.Query, IsThroughGateway: true } => HasOtherLeader,
         _ => false,
     };
 
     private static long ElectionEndsMs(NodeContext node, long nowMs) =>
         nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs);
+
+    /// <summary>A move is recorded later than it is announced.</summary>
+    private string? AddressOf(RaftId member) => peers.Find(member)?.Greeting?.PeerAddress ?? view.MemberOf(member)?.PeerAddress;
 
     private void Count(NodeRequest request, in NodeReply reply)
     {

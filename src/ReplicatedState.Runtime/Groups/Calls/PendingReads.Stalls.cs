@@ -12,31 +12,35 @@ internal sealed partial class PendingReads
     /// A client behind a load balancer stays with this node, and each of its queries would wait anew. So these go at once while entries
     /// have waited that long.
     /// </remarks>
-    public void RedirectStalled(RaftCore core, Watches watches, ulong applied, long behindMs, long nowMs)
+    public void RedirectStalled(RaftCore core, Watches watches, ulong applied, CatchingUp lag, long nowMs)
     {
         if (_asked.Count == 0 || core.Role == RaftRole.Leader)
             return;
 
         // Without a leader to ask instead, queries wait for the entries that this node can apply: those that are durable here.
+        (long behindMs, long limitMs) = (lag.BehindMs, node.Options.Raft.ElectionTimeoutMaxMs);
         if (core.Status.Leader.IsNone)
             (applied, behindMs) = (Math.Min(core.Status.HardState.Commit, core.Status.Durable.Index), 0);
         bool isOverdue = false;
         foreach (ReadBatch batch in _asked)
         {
             if (IsBeyond(batch, applied))
-                isOverdue |= nowMs - (batch.BehindSinceMs ??= nowMs) >= node.Options.Raft.ElectionTimeoutMaxMs;
+                isOverdue |= nowMs - (batch.BehindSinceMs ??= nowMs) >= limitMs;
         }
 
-        if (isOverdue || behindMs >= node.Options.Raft.ElectionTimeoutMaxMs)
-            RedirectBeyond(applied, watches, onlyOfGateway: !isOverdue);
+        if (isOverdue || behindMs >= limitMs)
+            RedirectBeyond(applied, watches, onlyOfGateway: !isOverdue, isStalled: lag.StalledMs >= limitMs);
     }
 
     /// <summary>The index of a batch with an entry is only proposed. <see cref="OnLeaderChanged"/> ends such a batch.</summary>
     private static bool IsBeyond(ReadBatch batch, ulong applied) =>
         batch is { Confirmed: not null, EntryTerm: 0 } && !batch.IsReady(applied);
 
-    /// <summary>Only a gateway's watches go too: their clients may reach no other node. Others leave after a timeout.</summary>
-    private void RedirectBeyond(ulong applied, Watches watches, bool onlyOfGateway)
+    /// <summary>
+    /// Only a gateway's watches go too: their clients may reach no other node. Others leave after a timeout. While this replica applies
+    /// entries, all stay, because the leader may have dropped the events that come next here.
+    /// </summary>
+    private void RedirectBeyond(ulong applied, Watches watches, bool onlyOfGateway, bool isStalled)
     {
         for (int at = _asked.Count - 1; at >= 0; at--)
         {
@@ -49,7 +53,7 @@ internal sealed partial class PendingReads
                 if (onlyOfGateway && !query.IsThroughGateway)
                     continue;
                 bool needsOnlyIndex = query.Kind == RequestKind.Watch && Watches.NeedsOnlyIndex(query);
-                if (query is { Kind: RequestKind.Watch, IsThroughGateway: false } && !needsOnlyIndex)
+                if (query.Kind == RequestKind.Watch && !needsOnlyIndex && !(isStalled && query.IsThroughGateway))
                     continue;
                 batch.Queries.RemoveAt(i);
                 if (needsOnlyIndex)

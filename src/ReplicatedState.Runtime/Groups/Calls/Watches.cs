@@ -113,9 +113,9 @@ internal sealed class Watches(
         return Answer(call, watch, evenWithNothing: true)!.Value;
     }
 
-    /// <summary>A client behind a load balancer stays with a node that is far behind, and each page would wait anew.</summary>
+    /// <summary>A client behind a load balancer stays with a node that applies nothing, and each page would wait anew.</summary>
     private long WaitMsOf(NodeRequest call, long nowMs) =>
-        call.IsThroughGateway && catchingUp.BehindMs >= node.Options.Raft.ElectionTimeoutMaxMs
+        call.IsThroughGateway && catchingUp.StalledMs >= node.Options.Raft.ElectionTimeoutMaxMs
             ? 0
             : Math.Min(WaitMsMax, (call.DeadlineMs - nowMs) / 2);
 

@@ -27,6 +27,8 @@ internal sealed class CatchingUp(long settleMs)
     private long _heardAtMs;
     private long _goalAtMs;
     private long _lastGoalTookMs;
+    private long _appliedAtMs;
+    private ulong _applied;
     private ulong _goal;
     private ulong _offered;
     private bool _hasGoal;
@@ -40,6 +42,9 @@ internal sealed class CatchingUp(long settleMs)
 
     /// <summary>How long committed entries have been waiting to be applied here; 0 if there are none.</summary>
     public long BehindMs { get; private set; }
+
+    /// <summary>The part of <see cref="BehindMs"/> in which nothing at all was applied.</summary>
+    public long StalledMs { get; private set; }
 
     /// <summary>How long the leader has been silent; 0 on a leader that has committed an entry of its term.</summary>
     public long SilenceMs { get; private set; }
@@ -115,6 +120,9 @@ internal sealed class CatchingUp(long settleMs)
         HasCaughtUp = (HasCaughtUp || applied >= _goal) && applied >= offered;
         long oldestMs = Math.Min(_goalAtMs, Sample(applied, nowMs));
         BehindMs = applied >= Committed ? 0 : nowMs - oldestMs;
+        if (applied != _applied)
+            (_applied, _appliedAtMs) = (applied, nowMs);
+        StalledMs = Math.Min(BehindMs, nowMs - _appliedAtMs);
     }
 
     /// <summary>Samples the commit index, and returns the time of the oldest sample that isn't applied yet.</summary>

@@ -130,6 +130,27 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_follower_gives_up_a_forwarded_watch_at_a_silent_leader_once_another_node_leads()
+    {
+        var never = TimeSpan.FromMinutes(10);
+        (int leader, int follower) = await StartAsync((_, consensus) =>
+            (consensus.Transport.KeepAliveTimeout, consensus.Advanced.EnableReadIndex) = (never, false));
+        Trio.Balancer.Targets = [Trio.BindPorts[follower]];
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { Trio.Balancer.Address }, AttemptTimeout = never, CallTimeout = never });
+        await new VisitsClient(client.Machine()).CountAsync();
+        ReplicatedNode leading = Trio.Service<ReplicatedNode>(leader);
+        ulong before = leading.Status.Groups[^1].LastIndex;
+
+        Trio.PeerLinks[leader].DropsReplies = true;
+        Task<EventPage> forwarded = client.Machine().ReadEventsAsync(new EventRequest(1, EventPosition.Now), default).AsTask();
+        await Eventually.HoldsAsync("the read's entry", () => Task.FromResult(leading.Status.Groups[^1].LastIndex > before), () => "");
+        await Trio.Service<IConsensusService>(leader).StepDownAsync();
+
+        (await forwarded.WaitAsync(Eventually.Patience)).Dispose();
+    }
+
+    [Fact]
     public async Task The_leader_drops_a_forwarded_call_that_is_cancelled_while_it_waits()
     {
         (int leader, int follower) = await StartAsync(static (_, consensus) => consensus.Advanced.EnableReadIndex = false);
