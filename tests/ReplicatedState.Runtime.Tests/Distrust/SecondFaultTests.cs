@@ -2,6 +2,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Administration;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Wire;
 using ReplicatedState.Testing;
@@ -14,6 +15,33 @@ namespace ReplicatedState.Runtime.Tests.Distrust;
 public sealed class SecondFaultTests : IDisposable
 {
     public void Dispose() => DivergingTally.Divergence = DivergingTally.HiddenDivergence = 0;
+
+    [Fact]
+    public void A_reinstall_is_not_older_than_a_snapshot_whose_record_waits_for_the_disk()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        TestNode leader = cluster.Leader;
+        DivergingTally.HiddenDivergence = 1;
+        Add(cluster, 1);
+        DivergingTally.HiddenDivergence = 0;
+        cluster.Network.Cut(diverging.Address, leader.Address); // delays the verdict
+        leader.Carry(GroupOperationKind.CompareStates);
+        cluster.RunFor(20);
+        MembershipSteps.Done(cluster, leader.Administer(AdministrationAction.TakeSnapshot, group: TestCluster.Machine));
+        leader.Command(Tally.Add("a", 1));
+        cluster.RunFor(50);
+        diverging.Actors.Hold(static name => name == "storage");
+        diverging.Administer(AdministrationAction.TakeSnapshot, group: TestCluster.Machine);
+        cluster.RunFor(20);
+
+        cluster.Network.Heal();
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        cluster.RunFor(2_000);
+        diverging.Actors.Release();
+
+        AssertEnds(cluster);
+        Assert.Null(diverging.Running!.Status.Failure);
+    }
 
     [Fact]
     public void A_doubt_goes_to_the_operator_if_all_other_voters_need_the_leaders_state()

@@ -160,7 +160,9 @@ internal sealed class SnapshotInstallation(
     {
         if (_install is not null || nowMs < Math.Max(_askAfterMs, trust.ReinstallAfterMs) || machine.Difference is not null)
             return 0;
-        return machine.WhyUnreadable is not null ? _readableFrom : trust.WantedSnapshot(log.Snapshot.Index);
+
+        // The store takes no snapshot that is older than one whose record is on its way.
+        return machine.WhyUnreadable is not null ? _readableFrom : trust.WantedSnapshot(Math.Max(log.Snapshot.Index, storage.LastRecord));
     }
 
     private void Begin(Install install)
