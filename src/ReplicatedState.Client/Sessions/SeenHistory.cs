@@ -3,8 +3,11 @@ namespace ReplicatedState.Client.Sessions;
 /// <summary>Tracks up to which log index the calls of one session have seen the group's state. Safe for concurrent use.</summary>
 internal sealed class SeenHistory(SessionToken token, EndpointDirectory nodes)
 {
+    private const int Given = -1;
     private readonly Lock _gate = new();
-    private volatile int _moves = nodes.Moves;
+
+    /// <summary>How often the client had moved when a reply set the token. One that was given may be of the next cluster.</summary>
+    private volatile int _moves = Given;
     private SessionToken _token = token;
 
     // Copies for reading without the lock. The index is written first, so it is never of an earlier history than the one read before it.
@@ -21,6 +24,8 @@ internal sealed class SeenHistory(SessionToken token, EndpointDirectory nodes)
         }
     }
 
+    private bool HasMoved => _moves is not Given and var moves && moves != nodes.Moves;
+
     /// <summary>Gives <see cref="ReadConsistency.Session"/> the token of this session.</summary>
     public ReadConsistency Resolve(ReadConsistency consistency) =>
         consistency == ReadConsistency.Session ? ReadConsistency.AtLeast(Token) : consistency;
@@ -33,15 +38,16 @@ internal sealed class SeenHistory(SessionToken token, EndpointDirectory nodes)
     {
         // Most queries see nothing new, and their threads needn't meet here.
         ulong history = HistoryOf(reply.Epoch, reply.Group);
-        if (_moves == nodes.Moves && history == Volatile.Read(ref _history) && reply.Index <= Volatile.Read(ref _index))
+        if (!HasMoved && history == Volatile.Read(ref _history) && reply.Index <= Volatile.Read(ref _index))
             return;
         lock (_gate)
         {
             // A cluster that was formed anew may have the same epoch and group, and a shorter log.
-            int moves = nodes.Moves;
-            if (moves != _moves || history > _history || (history == _history && reply.Index > _token.Index))
+            if (HasMoved || history > _history || (history == _history && reply.Index > _token.Index))
+            {
                 Set(new SessionToken(reply.Group, reply.Epoch, reply.Index));
-            _moves = moves;
+                _moves = nodes.Moves;
+            }
         }
     }
 

@@ -151,14 +151,14 @@ public sealed class SessionReadTests
         var cluster = new ScriptedCluster(_ => replies.Dequeue());
         await using var client = new TestClient(cluster);
         await client.QueryAsync("q", ReadConsistency.Local);
+        IStateMachineChannel given = client.Client.Machine().WithSession(new SessionToken(3, 1, 20)); // of the next cluster
 
         cluster.Move();
         await client.QueryAsync("q", ReadConsistency.Local);
         await client.QueryAsync("q", ReadConsistency.Local);
-        IStateMachineChannel later = client.Client.Machine().WithSession(client.Client.Machine().SessionToken);
-        (await later.QueryAsync(TestClient.Request("q"), ReadConsistency.Local, default)).Dispose();
+        (await given.QueryAsync(TestClient.Request("q"), ReadConsistency.Local, default)).Dispose();
 
-        Assert.Equal((9UL, 9UL), (client.Client.Machine().SessionToken.Index, later.SessionToken.Index));
+        Assert.Equal((9UL, 20UL), (client.Client.Machine().SessionToken.Index, given.SessionToken.Index));
     }
 
     [Fact]
