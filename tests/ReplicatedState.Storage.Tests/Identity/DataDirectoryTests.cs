@@ -115,9 +115,13 @@ public sealed class DataDirectoryTests
     [InlineData("raft/seg/1")]
     [InlineData("snap/1/2.snap")]
     [InlineData("keys")]
+    [InlineData("addresses.json")]
+    [InlineData("encodings.json")]
+    [InlineData("distrust/group-1.json")]
     public void Data_without_an_identity_is_refused(string file)
     {
         using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
+        _disk.CreateDirectory(directory.LogPath);
         _disk.CreateDirectory(Path.GetDirectoryName($"{DataPath}/{file}")!);
         _disk.Replace($"{DataPath}/{file}", "data"u8);
         Assert.Equal(file.Split('/')[0], DataDirectory.FindContent(_disk, DataPath));

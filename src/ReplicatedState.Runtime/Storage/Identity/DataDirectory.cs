@@ -90,7 +90,7 @@ public sealed class DataDirectory : IDisposable
     public NodeIdentity? ReadIdentity()
     {
         NodeIdentity? identity = _identity.Read();
-        if (identity is null && (NamesIn(Disk, LogPath).Any() || NamesIn(Disk, SnapshotPath).Any() || Disk.FileExists(KeysPath)))
+        if (identity is null && (Disk.DirectoryExists(LogPath) || Disk.DirectoryExists(SnapshotPath)) && WasUsed())
         {
             throw new StorageFailedException(
                 $"The data directory {Path} holds data but no node.json, so it isn't known which node's data it is. "
@@ -122,4 +122,8 @@ public sealed class DataDirectory : IDisposable
     /// <summary>The root of a new volume has lost+found.</summary>
     private static IEnumerable<string> NamesIn(IDisk disk, string path) =>
         disk.ListFiles(path).Concat(disk.ListDirectories(path)).Except(["lost+found"]);
+
+    /// <summary>Empty folders are new volumes, unless other files show that a node has run here: then they may only be unmounted.</summary>
+    private bool WasUsed() => ((string[])[LogPath, SnapshotPath, DistrustPath]).Any(folder => NamesIn(Disk, folder).Any())
+        || ((string[])[KeysPath, AddressesPath, EncodingsPath]).Any(Disk.FileExists);
 }
