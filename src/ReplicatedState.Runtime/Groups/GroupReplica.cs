@@ -129,7 +129,7 @@ internal sealed partial class GroupReplica
         else if (Parts.CatchingUp.IsQuestionDue(nowMs) || Parts.FollowerReads.IsProbeDue(nowMs))
             Parts.Reads.AskForIndex(_core);
         Parts.CatchingUp.Look(Parts.Machine.Position.Applied, nowMs);
-        Parts.Completions.OnSilence(Parts.CatchingUp.SilenceMs);
+        Parts.Completions.OnSilence(Parts.CatchingUp.SilenceMs, nowMs);
         Parts.FollowerReads.Look();
         Parts.Status.OnTick(nowMs);
         Parts.Quiescence.OnTick(nowMs);

@@ -76,7 +76,7 @@ public sealed class DistrustedWatchTests : IDisposable
         cluster.RunFor(DivergingCluster.Raft.ElectionTimeoutMaxMs);
         Assert.Equal(ReplyStatus.NotLeader, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
 
-        cluster.RunFor(5 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
+        cluster.RunFor(6 * DivergingCluster.Raft.ElectionTimeoutMaxMs);
 
         Assert.Equal(ReplyStatus.MachineHalted, diverging.Watch(Tally.TextEvent, EventPosition.First).Status);
         TestCall query = diverging.QueryThroughGateway(Tally.TotalOf("a"), ReadConsistency.Local);

@@ -24,6 +24,7 @@ internal sealed class Completions(
 
     private ulong _leader;
     private long _electionEndsMs = ElectionEndsMs(node, node.Clock.MonotonicMs);
+    private long _lostAtMs = long.MaxValue;
     private bool _leads;
     private volatile bool _isLeaderLost;
     private int _calls;
@@ -54,7 +55,12 @@ internal sealed class Completions(
     }
 
     /// <summary>Takes the time since the leader was heard. A replica that may not campaign never forgets its last leader.</summary>
-    public void OnSilence(long silenceMs) => _isLeaderLost = silenceMs >= ElectionEndsMs(node, nowMs: 0);
+    /// <remarks>The wait begins when the silence is first seen, so that a pause of this process doesn't count.</remarks>
+    public void OnSilence(long silenceMs, long nowMs)
+    {
+        _lostAtMs = silenceMs < node.Options.Raft.ElectionTimeoutMaxMs ? long.MaxValue : Math.Min(_lostAtMs, ElectionEndsMs(node, nowMs));
+        _isLeaderLost = nowMs >= _lostAtMs;
+    }
 
     /// <summary>Lets the watches that this replica can't serve wait for an election.</summary>
     public void ExpectOtherLeader(long nowMs) => Volatile.Write(ref _electionEndsMs, ElectionEndsMs(node, nowMs));

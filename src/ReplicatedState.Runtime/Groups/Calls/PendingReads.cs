@@ -43,6 +43,9 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
             Arriving(ref _byQuorum).Add(query);
     }
 
+    /// <summary>Adds a watch that has found no event. An entry would take it to the leader, which may have dropped its position.</summary>
+    public void AddIdleWatch(NodeRequest watch) => Arriving(ref node.Options.Advanced.ReadIndex ? ref _byQuorum : ref _bound).Add(watch);
+
     /// <summary>Adds a query that waits until this node has applied what its session has seen.</summary>
     public void AddOfSession(NodeRequest query) => Arriving(ref _ofSessions).Add(query);
 

@@ -84,7 +84,7 @@ internal sealed class Watches(
     {
         pending.TakeDue(nowMs, _taken);
         foreach (NodeRequest call in _taken)
-            reads.Add(call, ReadMode.Linearizable);
+            reads.AddIdleWatch(call);
         _taken.Clear();
     }
 
