@@ -46,7 +46,8 @@ internal sealed class GroupReconciler(NodeContext node, ClusterView view, GroupD
     /// The cluster's behaviour level, as far as this node has applied the system group's log. The other groups follow it, so that no
     /// release executes one of their entries with another meaning.
     /// </summary>
-    public int Level => replicas.Find(GroupId.System)?.LastStatus.BehaviorLevel ?? BehaviorLevels.Oldest;
+    /// <remarks>The status has level 0 while the system group's snapshot is read.</remarks>
+    public int Level => Math.Max(BehaviorLevels.Oldest, replicas.Find(GroupId.System)?.LastStatus.BehaviorLevel ?? 0);
 
     /// <summary>The level that a group gets when the cluster is at a level.</summary>
     public static int LevelFor(ClusterGroup group, int level) =>

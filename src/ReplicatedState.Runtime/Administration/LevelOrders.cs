@@ -65,12 +65,12 @@ internal sealed class LevelOrders(ClusterView view, GroupDirectory replicas, Pee
             : null;
     }
 
-    /// <summary>Whether a group has yet to follow. For a machine that this node lacks, this can't be known here.</summary>
+    /// <summary>Whether a group has yet to follow. For a machine that is missing or halted on this node, that can't be known.</summary>
     private bool IsBehind(ClusterGroup group, int level) =>
         replicas.Find(group.Id) is not { } replica
-        || (replica.Status is { BinaryVersion: > 0 } status && GroupReconciler.IsBehind(status, group, level));
+        || (replica.Status is { BinaryVersion: > 0, HaltReason: null } status && GroupReconciler.IsBehind(status, group, level));
 
-    private static string Describe(SystemState cluster, int level)
+    private string Describe(SystemState cluster, int level)
     {
         string done = $"Behaviour level {level} is in effect.";
         foreach (ClusterGroup group in cluster.Groups.Values)
@@ -78,6 +78,8 @@ internal sealed class LevelOrders(ClusterView view, GroupDirectory replicas, Pee
             if (GroupReconciler.LevelFor(group, level) != level)
                 done += $" The group '{group.Name}' stays at level {BehaviorLevels.Oldest}, "
                     + $"because version {group.MachineVersion} of its machine is above {EffectiveVersion.MachineMax}.";
+            else if (replicas.Find(group.Id)?.Status is { HaltReason: not null } halted && halted.BehaviorLevel < level)
+                done += $" The group '{group.Name}' may not have it yet: it is halted on the node that answers.";
         }
 
         return done;

@@ -57,7 +57,8 @@ internal sealed class VersionOrders(
             open.Obstacle = AdministrationOutcome.Refuse(
                 AdministrationRefusal.Rejected,
                 $"Version {version} of the machine '{group.Machine}' was not activated, because its trial on node "
-                + $"'{handshake.Own().Name}' didn't end in time: {open.Trial.Delay}.");
+                + $"'{handshake.Own().Name}' didn't end in time: {open.Trial.Delay}."
+                + (open.Trial.Migrates ? " Each request begins anew, so raise its timeout (--timeout, ClusterAdmin.TimeoutMs)." : ""));
             return null;
         }
 

@@ -64,8 +64,9 @@ internal sealed class VersionTrial(IRequestSink calls, GroupDirectory replicas, 
     {
         _failure = refusal;
 
-        // A replica that has halted since the barrier has tried nothing.
-        _stage = refusal is null && status?.HaltReason is not null ? Stage.NeedsBarrier : Stage.Done;
+        // A replica that has halted since the barrier has tried nothing. Nor has a leaving member whose binary lacks the version.
+        bool wasSkipped = status?.HaltReason is not null || status?.BinaryVersion < Version;
+        _stage = refusal is null && wasSkipped ? Stage.NeedsBarrier : Stage.Done;
         supervisor.CheckNow();
     }
 

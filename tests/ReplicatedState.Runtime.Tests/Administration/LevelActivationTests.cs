@@ -61,6 +61,17 @@ public sealed class LevelActivationTests
     }
 
     [Fact]
+    public void An_order_ends_although_a_machine_is_halted_on_the_leader_of_the_system_group()
+    {
+        TestCluster cluster = OldCluster();
+        cluster.Nodes.ForEach(node => Install(cluster, node, 2));
+        cluster.Leader.Command(Tally.Throw("memory"));
+        cluster.RunUntil(() => cluster.Nodes.All(static node => node.Group()!.HaltReason is not null));
+
+        Order(cluster, AdministrationStatus.Done, "Behaviour level 2 is in effect. The group 'tally' may not have it yet");
+    }
+
+    [Fact]
     public void A_leader_of_an_earlier_release_is_sent_no_request_that_it_does_not_know()
     {
         TestCluster cluster = OldCluster();

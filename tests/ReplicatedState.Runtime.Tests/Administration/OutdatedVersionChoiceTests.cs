@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
@@ -27,6 +28,27 @@ public sealed class OutdatedVersionChoiceTests
         cluster.RunUntil(() => node.Group("t1") is { Applied: > 0 } or { HaltReason: not null });
 
         Assert.Equal((1, null), (node.Group("t1")!.MachineVersion, node.Group("t1")!.HaltReason));
+    }
+
+    /// <summary>A leaving member may lead the system group, and its binary doesn't count for an activation.</summary>
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_node_passes_no_trial_of_a_version_that_it_lacks(int version, bool passes)
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: Instances<First>(0));
+        NodeParts parts = cluster.Nodes[0].Running!.RunningParts;
+        var trial = new VersionTrial(parts.Calls, parts.Groups, new SupervisorQueue())
+        {
+            Kind = GroupOperationKind.TryVersion,
+            Machine = TestCluster.Machine,
+            Version = version,
+        };
+
+        for (int look = 0; look < 30 && !trial.Advance(parts.Node.Clock.MonotonicMs); look++)
+            cluster.RunFor(100);
+
+        Assert.Equal(passes, trial.Advance(parts.Node.Clock.MonotonicMs));
     }
 
     [Fact]
