@@ -77,7 +77,8 @@ internal sealed class NodeParts
         Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax, services.Heap?.LimitBytes ?? long.MaxValue);
         var queue = new SupervisorQueue();
         var sender = new PeerSender(Node, Peers);
-        var handshake = new Handshake(Node, View, Machines, Peers, new EncodingFile(services.Disk, directory.EncodingsPath))
+        Addresses = new AddressBook(Node);
+        var handshake = new Handshake(Node, View, Machines, Peers, Addresses, new EncodingFile(services.Disk, directory.EncodingsPath))
         {
             StartedAsSurvivor = ForcedRecovery.HasLeftAlone(store, identity),
         };
@@ -130,7 +131,6 @@ internal sealed class NodeParts
         Calls = new CallIntake(this);
         var versions = new VersionOrders(View, Groups, handshake, queue, reconciler, Calls);
         var trials = new UnattendedTrials(log, versions);
-        Addresses = new AddressBook(Node);
         var search = new PeerSearch(Node, Addresses, Peers, handshake, services.Transport);
         var founders = new FounderChoice(Node, Addresses, search, Peers, handshake);
         var formation = new ClusterFormation(

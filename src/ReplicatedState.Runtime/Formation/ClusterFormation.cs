@@ -209,14 +209,8 @@ internal sealed class ClusterFormation(
 
         if (nodes.Count != names.Count)
             return "not all configured peers are dialled yet.";
-        // A greeting names the members of a cluster that its node has met. The founders themselves have just answered.
-        foreach (Greeting founder in nodes)
-        {
-            if (founder.Others.FirstOrDefault(place => !names.Contains(place.Name)) is { Name: { } member })
-                return $"'{founder.Name}' has met '{member}', which belongs to a cluster with this cluster_id. Recover that cluster; "
-                    + $"or, if it is gone for good, restart '{founder.Name}'.";
-        }
-
+        if (FounderChoice.WhoHasMetMember(nodes, names) is { } met)
+            return met;
         return string.Equals(names[0], node.Options.Name, StringComparison.Ordinal)
             ? null
             : $"'{names[0]}' has the lowest name and forms the cluster.";

@@ -43,6 +43,19 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
         return null;
     }
 
+    /// <summary>A greeting names the members of a cluster that its node has met. The founders themselves have just answered.</summary>
+    public static string? WhoHasMetMember(IEnumerable<Greeting> founders, IReadOnlyList<string> names)
+    {
+        foreach (Greeting founder in founders)
+        {
+            if (founder.Others.FirstOrDefault(place => !names.Contains(place.Name)) is { Name: { } member })
+                return $"'{founder.Name}' has met '{member}', which belongs to a cluster with this cluster_id. Recover that cluster; "
+                    + $"or, if it is gone for good, restart '{founder.Name}'.";
+        }
+
+        return null;
+    }
+
     private string? WhyJoin()
     {
         if (book.MetMember is not { } member)
@@ -87,6 +100,8 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
             return $"{found}; waiting for {expected - names.Length} more of {expected} nodes (discovery.expected_nodes).";
         if (isAnySilent)
             return $"{found}; waiting until every address answers or leaves the list, because a silent node may hold a cluster.";
+        if (WhoHasMetMember(nodes.Where(static other => other.Cluster is null), names) is { } met)
+            return met;
         return nodes.Exists(other => other.Node == node.Identity.RaftId) ? null : $"{found}; waiting until it lists this node.";
     }
 }

@@ -13,7 +13,8 @@ namespace ReplicatedState.Runtime.Peers;
 /// <summary>
 /// Provides this node's greeting for new streams, and decides whether this node accepts the node at the other end. Any thread.
 /// </summary>
-internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatalog machines, PeerRegistry peers, EncodingFile encodings)
+internal sealed class Handshake(
+    NodeContext node, ClusterView view, MachineCatalog machines, PeerRegistry peers, AddressBook book, EncodingFile encodings)
 {
     /// <summary>How every release begins its refusal of a removed node.</summary>
     public const string Removed = "Removed:";
@@ -48,6 +49,12 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
     public Greeting Own(string? refusal = null)
     {
         NodeIdentity identity = node.Identity;
+        List<NodePlace> others = Heard.Places();
+
+        // The other founders must know of a member that has only probed this node, or they would form a second cluster.
+        if (identity.ClusterGuid is null && node.Options.UsesDiscovery && book.MetMember is { } met
+            && !others.Exists(place => place.Node == met.Node))
+            others.Add(new NodePlace(met.Node, met.Name, met.PeerAddress));
         return new Greeting(
             identity.ClusterGuid,
             identity.Epoch,
@@ -63,7 +70,7 @@ internal sealed class Handshake(NodeContext node, ClusterView view, MachineCatal
             refusal)
         {
             MessageBytesMax = node.Options.Transport.MaxMessageSize,
-            Others = Heard.Places(),
+            Others = others,
             ClientAddress = node.Options.ClientAddress,
             Labels = Member.NoLabels.SetItems(node.Options.Labels),
 

@@ -142,6 +142,29 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public void Founders_form_no_cluster_if_a_member_has_probed_one_of_them_after_its_choice()
+    {
+        TestNode[] nodes = Start(4, expected: 4);
+        Form(nodes);
+        foreach (TestNode node in nodes[..3])
+        {
+            node.Kill();
+            node.Wipe();
+            node.Options = node.Options with { ExpectedNodes = 3, PeerAddress = $"{node.Name}:2" };
+            node.Start();
+        }
+
+        List([nodes[1]], nodes[..3]);
+        _cluster.RunFor(5000);
+        List([nodes[3]], [nodes[1]]);
+        _cluster.RunFor(5000);
+        nodes[3].Kill();
+        List([nodes[0], nodes[2]], nodes[..3]);
+
+        AssertWait([nodes[0], nodes[2]], "'n2' has met 'n4'");
+    }
+
+    [Fact]
     public void A_newcomer_waits_until_it_is_added_and_after_a_wipe_until_it_is_readmitted()
     {
         TestNode[] nodes = Start(4);
