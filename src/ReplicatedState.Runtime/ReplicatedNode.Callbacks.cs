@@ -9,6 +9,9 @@ public sealed partial class ReplicatedNode
     /// <summary>For the host, like <see cref="OnFailed"/>.</summary>
     internal event Action<NodeFailure>? Failed;
 
+    /// <summary>The same before the node waits for its threads, one of which may hang on the failing device. Must not block.</summary>
+    internal event Action<NodeFailure>? Failing;
+
     /// <summary>For the host, like <see cref="OnLeadershipChanged"/>.</summary>
     internal event Action<GroupStatus>? LeadershipChanged;
 

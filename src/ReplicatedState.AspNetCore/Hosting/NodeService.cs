@@ -53,10 +53,12 @@ internal sealed partial class NodeService(
     private Task? _stopping;
     private bool _hasStartedNode;
 
+    private bool IsStarting => !lifetime.ApplicationStarted.IsCancellationRequested;
+
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        lifetime.ApplicationStopping.Register(StartRefusal.OnStopping);
+        lifetime.ApplicationStopping.Register(() => StartRefusal.OnStopping(IsStarting));
         ProcessOne.Watch(); // again, since the application has installed its own handlers meanwhile
         foreach (string warning in configuration.Warnings)
             LogWarning(warning);
@@ -68,12 +70,14 @@ internal sealed partial class NodeService(
         // Run the rehearsal before the node takes part in the cluster: later, it would compete with the node's own work.
         LeaderRehearsal.Run();
         node.Failed += OnFailed;
+        node.Failing += failure => ThreadPool.QueueUserWorkItem(OnFailed, failure, preferLocal: false);
         StorageSection storage = configuration.Options.Storage;
         await DataDirectoryWait.UntilFreeAsync(LocalDisk.ForThisSystem(), storage.Path, storage.LockTimeout, cancellationToken)
             .ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested(); // opening a large log takes long
         node.Start();
         _hasStartedNode = true;
+        lifetime.ApplicationStopping.Register(OnStopping);
         reload.Start();
         await peers.StartAsync(cancellationToken).ConfigureAwait(false);
         LogStarted(
@@ -128,10 +132,11 @@ internal sealed partial class NodeService(
     /// <summary>A host whose start fails or is cancelled stops no service. The node may lead by then, so it is stopped here.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (!Interlocked.Exchange(ref _hasStartedNode, false) || lifetime.ApplicationStarted.IsCancellationRequested)
+        if (!Interlocked.Exchange(ref _hasStartedNode, false) || !IsStarting)
             return;
         (scheduler as ThreadedScheduler)?.Patience = ThreadTimeout;
-        await StopAfterWorkAsync().WaitAsync(DrainDelay, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(StopAfterWorkAsync(), discovery.StopAsync(CancellationToken.None)).WaitAsync(DrainDelay, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         async Task StopAfterWorkAsync()
         {
@@ -142,6 +147,13 @@ internal sealed partial class NodeService(
 
     /// <inheritdoc/>
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    /// <summary>The host stops nothing while a service starts, and that one may wait for the machine, or ignore its token.</summary>
+    private void OnStopping()
+    {
+        if (IsStarting)
+            _ = StoppingAsync(CancellationToken.None);
+    }
 
     private async Task StopWithoutLeaderAsync(CancellationToken cancellationToken)
     {

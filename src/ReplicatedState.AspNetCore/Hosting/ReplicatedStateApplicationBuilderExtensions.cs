@@ -154,9 +154,9 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<IRequestSink>(static provider => provider.GetRequiredService<ReplicatedNode>());
         services.AddSingleton<IClusterAdmin>(static provider => new ClusterAdmin(provider.GetRequiredService<ReplicatedNode>()));
         services.AddSingleton<ConfigurationReload>();
-        services.AddHostedService<NodeService>();
+        services.AddHostedService<DrainSignal>().AddHostedService<NodeService>();
         services.AddSingleton<DiscoveryService>().AddHostedService(static provider => provider.GetRequiredService<DiscoveryService>());
-        services.AddHostedService<DrainSignal>().AddHostedService<SystemdNotifier>();
+        services.AddHostedService<SystemdNotifier>();
         services.AddHostedService(static provider => new IdleMemoryRelease(
             provider.GetRequiredService<NodeConfiguration>().Options,
             new ProcessMemory(),

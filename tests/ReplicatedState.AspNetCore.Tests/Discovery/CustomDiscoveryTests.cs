@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using ReplicatedState.AspNetCore.Discovery;
 using ReplicatedState.AspNetCore.Tests.Observability;
 
 namespace ReplicatedState.AspNetCore.Tests.Discovery;
@@ -110,6 +111,44 @@ public sealed class CustomDiscoveryTests
         await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
 
         Assert.Equal(7, await trio.Nodes[0].Stock.LastAsync());
+    }
+
+    [SkippableFact]
+    public async Task A_node_whose_application_fails_to_start_deregisters()
+    {
+        await using var trio = new DiscoveredTrio("custom", "");
+        var provider = new SlowToLeave();
+        trio.Nodes[0].Discovery = provider;
+        trio.Nodes[0].AddLaterServices = services => services.AddSingleton<IHostedService>(provider);
+        await Assert.ThrowsAsync<IOException>(() => trio.StartAsync(DiscoveredTrio.Hosts[..1]));
+        trio.Nodes[0].Get<DiscoveryService>().DeregisterTimeout = TimeSpan.FromMinutes(1);
+
+        await trio.Nodes[0].StopAsync(onlyDisposes: true);
+
+        Assert.True(provider.HasLeft);
+    }
+
+    /// <summary>Also the service that fails, once the node has registered.</summary>
+    private sealed class SlowToLeave : INodeDiscovery, IHostedService
+    {
+        private readonly TaskCompletionSource _start = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool HasLeft { get; private set; }
+
+        public Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken) => Task.FromResult<IReadOnlyList<string>>([]);
+
+        public Task RegisterAsync(string nodeId, string address, CancellationToken cancellationToken) =>
+            Task.FromResult(_start.TrySetException(new IOException("The cache is unreachable.")));
+
+        public async Task DeregisterAsync(string nodeId, CancellationToken cancellationToken)
+        {
+            await Task.Delay(2000, CancellationToken.None);
+            HasLeft = true;
+        }
+
+        public Task StartAsync(CancellationToken cancellationToken) => _start.Task;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
     private sealed class Seeding(IStockClient stock) : IHostedService

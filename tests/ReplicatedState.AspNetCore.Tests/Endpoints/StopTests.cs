@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ReplicatedState.AspNetCore.Tests.Observability;
 using ReplicatedState.Integration;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Recovery;
 
@@ -36,6 +37,77 @@ public sealed class StopTests
 
         Assert.Equal(NodeState.Stopped, node.Status.State);
         Assert.Contains(restarted.Log.Messages.Skip(logged), static line => line.Contains("this leader transfers leadership"));
+    }
+
+    [Fact]
+    public async Task A_stop_during_the_start_refuses_the_call_of_a_service_that_waits_for_a_leader()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        foreach (ObservedNode node in trio.Nodes)
+            await node.StopAsync();
+        ObservedNode alone = trio.Nodes[0];
+        var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        alone.AddLaterServices = services => services.AddSingleton<IHostedService>(new WarmUp(start.Task, inLastPhase: false));
+        Task starting = alone.StartAsync();
+        await alone.HoldsAsync("its start", () => Task.FromResult(alone.Get<ReplicatedNode>().Status.State == NodeState.Running));
+        alone.Get<InProcess.InProcessClient>().Options.CallTimeout = TimeSpan.FromHours(1);
+        Task call = alone.Stock.PutAsync(1).AsTask();
+
+        alone.Get<IHostApplicationLifetime>().StopApplication();
+
+        ConsensusException refusal = await Assert.ThrowsAnyAsync<ConsensusException>(() => call.WaitAsync(Eventually.Patience));
+        Assert.True(refusal.IsRetryable);
+        start.SetException(refusal);
+        await Assert.ThrowsAnyAsync<Exception>(() => starting);
+        await alone.StopAsync(onlyDisposes: true);
+    }
+
+    [SkippableFact]
+    public async Task A_signal_drains_a_node_while_an_earlier_service_starts()
+    {
+        Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux has the signal.");
+        var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using ObservedNode node = Patient(services => services.AddSingleton<IHostedService>(new WarmUp(start.Task, false)));
+        node.Keys["advanced.drain_on_signal"] = "true";
+        Task starting = node.StartAsync();
+        await node.HoldsAsync("its start", () => Task.FromResult(node.Get<ReplicatedNode>().Status.State == NodeState.Running));
+
+        System.Diagnostics.Process.Start("/bin/sh", ["-c", $"kill -USR1 {Environment.ProcessId}"]).Dispose();
+
+        await node.HoldsAsync("the drain", () => Task.FromResult(node.Log.Messages.Any(static line => line.Contains("has drained"))));
+        start.SetResult();
+        await starting;
+    }
+
+    [Fact]
+    public async Task A_failed_node_stops_the_application_although_one_of_its_threads_hangs()
+    {
+        await using ObservedNode node = Patient();
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        TaskCompletionSource isWriting = new(TaskCreationOptions.RunContinuationsAsynchronously), written = new();
+        node.Computer.OnSync = () =>
+        {
+            if (Thread.CurrentThread.Name != "snapshots")
+                return;
+            isWriting.TrySetResult();
+            written.Task.Wait();
+        };
+        try
+        {
+            _ = node.Get<IClusterAdmin>().TakeSnapshotAsync().AsTask();
+            await isWriting.Task.WaitAsync(Eventually.Patience);
+
+            node.Get<ReplicatedNode>().RunningParts.Node.Fail("The device has failed.", null);
+
+            CancellationToken stopping = node.Get<IHostApplicationLifetime>().ApplicationStopping;
+            await node.HoldsAsync("the application's stop", () => Task.FromResult(stopping.IsCancellationRequested));
+        }
+        finally
+        {
+            written.SetResult();
+        }
     }
 
     /// <summary>Such a node, like a learner, goes on naming its last leader.</summary>
