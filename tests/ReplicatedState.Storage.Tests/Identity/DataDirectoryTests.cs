@@ -121,7 +121,8 @@ public sealed class DataDirectoryTests
     public void Data_without_an_identity_is_refused(string file)
     {
         using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
-        _disk.CreateDirectory(directory.LogPath);
+        if (file != "keys")
+            _disk.CreateDirectory(directory.LogPath);
         _disk.CreateDirectory(Path.GetDirectoryName($"{DataPath}/{file}")!);
         _disk.Replace($"{DataPath}/{file}", "data"u8);
         Assert.Equal(file.Split('/')[0], DataDirectory.FindContent(_disk, DataPath));

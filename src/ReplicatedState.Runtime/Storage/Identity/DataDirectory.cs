@@ -90,7 +90,7 @@ public sealed class DataDirectory : IDisposable
     public NodeIdentity? ReadIdentity()
     {
         NodeIdentity? identity = _identity.Read();
-        if (identity is null && (Disk.DirectoryExists(LogPath) || Disk.DirectoryExists(SnapshotPath)) && WasUsed())
+        if (identity is null && (Disk.FileExists(KeysPath) || HasUsedFolders()))
         {
             throw new StorageFailedException(
                 $"The data directory {Path} holds data but no node.json, so it isn't known which node's data it is. "
@@ -124,6 +124,7 @@ public sealed class DataDirectory : IDisposable
         disk.ListFiles(path).Concat(disk.ListDirectories(path)).Except(["lost+found"]);
 
     /// <summary>Empty folders are new volumes, unless other files show that a node has run here: then they may only be unmounted.</summary>
-    private bool WasUsed() => ((string[])[LogPath, SnapshotPath, DistrustPath]).Any(folder => NamesIn(Disk, folder).Any())
-        || ((string[])[KeysPath, AddressesPath, EncodingsPath]).Any(Disk.FileExists);
+    private bool HasUsedFolders() => (Disk.DirectoryExists(LogPath) || Disk.DirectoryExists(SnapshotPath))
+        && (Disk.FileExists(AddressesPath) || Disk.FileExists(EncodingsPath)
+            || ((string[])[LogPath, SnapshotPath, DistrustPath]).Any(folder => NamesIn(Disk, folder).Any()));
 }
