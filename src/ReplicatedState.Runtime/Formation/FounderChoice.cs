@@ -21,8 +21,10 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
     /// <summary>Chooses the founders when it is safe. Returns why the node can't form a cluster with them; null if it can.</summary>
     public string? Look(long nowMs)
     {
-        if (!node.Options.UsesDiscovery || node.Options.Peers.Count > 0)
+        if (!node.Options.UsesDiscovery)
             return null;
+        if (node.Options.Peers.Count > 0)
+            return WhoHasMetMember(handshake.PeerNames);
         string[] names = [];
         if ((WhyJoin() ?? WhyIncomplete(out names)) is { } reason)
         {
@@ -55,6 +57,12 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
 
         return null;
     }
+
+    /// <summary>An open stream keeps its first greeting, while probes get the current one.</summary>
+    private string? WhoHasMetMember(IReadOnlyList<string> names) => WhoHasMetMember(
+        search.Probes.Select(static probe => probe.Answer).OfType<Greeting>()
+            .Where(answer => answer.Cluster is null && answer.ClusterLabel == node.Options.ClusterLabel && names.Contains(answer.Name)),
+        names);
 
     private string? WhyJoin()
     {
@@ -100,7 +108,7 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
             return $"{found}; waiting for {expected - names.Length} more of {expected} nodes (discovery.expected_nodes).";
         if (isAnySilent)
             return $"{found}; waiting until every address answers or leaves the list, because a silent node may hold a cluster.";
-        if (WhoHasMetMember(nodes.Where(static other => other.Cluster is null), names) is { } met)
+        if (WhoHasMetMember(names) is { } met)
             return met;
         return nodes.Exists(other => other.Node == node.Identity.RaftId) ? null : $"{found}; waiting until it lists this node.";
     }

@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
 
@@ -162,6 +163,33 @@ public sealed class DiscoveryTests
         List([nodes[0], nodes[2]], nodes[..3]);
 
         AssertWait([nodes[0], nodes[2]], "'n2' has met 'n4'");
+    }
+
+    [Fact]
+    public void Configured_founders_form_no_cluster_if_a_member_has_probed_one_of_them_after_its_greeting()
+    {
+        TestNode[] nodes = Start(4, expected: 4);
+        Form(nodes);
+        foreach (TestNode node in nodes[..3])
+        {
+            node.Kill();
+            node.Wipe();
+            node.Options = node.Options with
+            {
+                Peers = [.. nodes[..3].Select(static founder => new PeerAddress(founder.Name, $"{founder.Name}:2"))],
+                PeerAddress = $"{node.Name}:2",
+            };
+        }
+
+        Array.ForEach(nodes[..2], static node => node.Start());
+        List(nodes[..2], nodes[..3]);
+        _cluster.RunFor(5000);
+        List([nodes[3]], [nodes[1]]);
+        _cluster.RunFor(5000);
+        nodes[3].Kill();
+        nodes[2].Start();
+
+        AssertWait([nodes[0]], "'n2' has met 'n4'");
     }
 
     [Fact]
