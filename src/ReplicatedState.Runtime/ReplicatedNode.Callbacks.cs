@@ -71,6 +71,8 @@ public sealed partial class ReplicatedNode
         parts.Supervisor.SupersededChanged += () => OnSupersededChanged?.Invoke();
         parts.Node.Stopping += () =>
         {
+            if (parts.Node.Failure is { } failure)
+                CallBack(Failing, failure);
             foreach (GroupReplica replica in parts.Groups.All)
                 AnnounceNoLeader(replica.LastStatus);
         };

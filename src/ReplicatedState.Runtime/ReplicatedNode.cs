@@ -240,8 +240,6 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
     private void OnClosed()
     {
         NodeParts parts = _parts!;
-        if (parts.Node.Failure is { } cause)
-            CallBack(Failing, cause);
         parts.Close();
         Action[] callbacks;
         lock (_gate)

@@ -58,7 +58,7 @@ internal sealed partial class NodeService(
     /// <inheritdoc/>
     public async Task StartingAsync(CancellationToken cancellationToken)
     {
-        lifetime.ApplicationStopping.Register(() => StartRefusal.OnStopping(IsStarting));
+        lifetime.ApplicationStopping.Register(StartRefusal.OnStopping);
         ProcessOne.Watch(); // again, since the application has installed its own handlers meanwhile
         foreach (string warning in configuration.Warnings)
             LogWarning(warning);

@@ -14,7 +14,6 @@ public static class StartRefusal
 {
     private static int _isWatched;
     private static volatile bool _isStopping;
-    private static volatile bool _isStartInterrupted;
 
     /// <summary>Installs the handler, once however often it is called.</summary>
     public static void Watch()
@@ -25,17 +24,11 @@ public static class StartRefusal
     }
 
     /// <summary>The application was asked to stop. If it is still starting, the host then ends its start by an exception.</summary>
-    internal static void OnStopping(bool isStarting) => (_isStopping, _isStartInterrupted) = (true, isStarting);
+    internal static void OnStopping() => _isStopping = true;
 
     private static void OnUnhandled(object sender, UnhandledExceptionEventArgs unhandled)
     {
-        bool isDueToStop = unhandled.ExceptionObject switch
-        {
-            OperationCanceledException => _isStopping,
-            ConsensusException { IsRetryable: true } => _isStartInterrupted, // the stopped node has refused a starting service's call
-            _ => false,
-        };
-        if (unhandled.IsTerminating && isDueToStop)
+        if (unhandled is { IsTerminating: true, ExceptionObject: OperationCanceledException } && _isStopping)
             Environment.Exit(Environment.ExitCode); // a node that has failed stops the application too
         if (!unhandled.IsTerminating || SentenceOf(unhandled.ExceptionObject) is not { } sentence)
             return;
