@@ -10,7 +10,7 @@ public sealed partial class RaftCore
     {
         if (m.Log.Index < _commit)
         {
-            // The Append starts below the commit index. Its entries are known already, or the leader sends them again after this answer.
+            // The Append starts below the commit index. Entries beyond it come again once this follower has refused a later Append.
             Acknowledge(m.From, _commit, m.SentAtMs);
             return;
         }

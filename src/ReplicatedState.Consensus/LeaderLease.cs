@@ -33,6 +33,7 @@ public sealed partial class RaftCore
     /// <summary>When the lease ends by the monotonic clock; 0 without one. Every call into the core may end it earlier.</summary>
     public long LeaseEndMs =>
         LeasesOn && !_halted && _role == RaftRole.Leader && _transferTarget.IsNone && !_hasSentTimeoutNow && HasCommittedInTerm
+        && (IsSelfVoter || !IsConfigurationCommitted) // after a removal, a single voter that restarts keeps no promise
             ? (long)Math.Min(JointQuorum.Reached(Members, new PromiseEnds(this)), long.MaxValue)
             : 0;
 

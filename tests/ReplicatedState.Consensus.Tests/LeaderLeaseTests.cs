@@ -283,6 +283,25 @@ public sealed class LeaderLeaseTests(ITestOutputHelper output) : TrapTests(outpu
         Assert.True(leader.Core.HoldsLease, "TimeoutNow was not sent, so nobody else can have been elected");
     }
 
+    /// <summary>The only voter that is left keeps no promise across a restart.</summary>
+    [Fact]
+    public void A_removed_leader_gets_no_lease_when_its_transfer_is_cancelled()
+    {
+        TestCluster cluster = Led(Configuration.Of(Ids(1, 2)));
+        TestNode leader = cluster[1];
+        leader.ProposeConfig(ConfigChange.Remove(new RaftId(1)));
+        List<Message> removal = cluster.TakeMessages();
+        leader.Propose("x");
+        cluster.TakeMessages();
+        removal.ForEach(message => cluster.Deliver(message));
+        cluster.TakeMessages().ForEach(message => cluster.Deliver(message));
+        Assert.Equal(leader.ConfigIndex, leader.Status.HardState.Commit);
+
+        leader.Core.CancelTransfer();
+
+        Assert.Equal((true, false), (leader.IsLeader, leader.Core.HoldsLease));
+    }
+
     [Fact, Trap("40", "LeaseOutlivesStall")]
     public void A_clock_stall_ends_the_lease_and_responses_to_earlier_heartbeats_do_not_renew_it() => Play(() =>
     {
