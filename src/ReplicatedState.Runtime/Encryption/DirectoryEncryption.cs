@@ -36,7 +36,8 @@ internal sealed class DirectoryEncryption(
             if (position.Index > 0 && snapshots.FindNewest(group)?.IsOf(group, position) != true)
                 throw new StorageFailedException(
                     $"The data in {directory.Path} can't be encrypted: the snapshot of group {group} at {position} is missing or damaged. "
-                    + "Start the node without encryption until it has a new snapshot. A retired machine takes none: replace the node.");
+                    + "Is snap/ mounted? If the file is lost, start the node without encryption until it has a new snapshot. "
+                    + "A retired machine takes none: replace the node.");
         }
 
         // One snapshot is copied at a time, and all before the log.

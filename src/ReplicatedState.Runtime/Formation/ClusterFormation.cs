@@ -98,8 +98,8 @@ internal sealed class ClusterFormation(
                 $"The data directory {directory.Path} holds the log of the cluster {recorded}, and its node.json names the cluster {own}: "
                 + (node.Identity.AwaitsLog
                     ? $"this node began to form the first one, and was then added to the second. {Advice.ReplaceNode}"
-                    : "the file came from another node, perhaps with a deployment. "
-                        + "Put this node's own node.json back, from a backup or the deployment before."),
+                    : "the file came from another node, perhaps with a deployment, or raft/ is another node's volume. "
+                        + "Put this node's own node.json back, from a backup or the deployment before, or mount its own volume."),
                 null);
         else if (nowMs >= _nextOfferMs)
             OfferToEmptyMembers(nowMs);

@@ -169,6 +169,25 @@ public sealed partial class PosixDiskTests : IDisposable
         _disk.Lock(In("LOCK")).Dispose();
     }
 
+    [SkippableTheory]
+    [InlineData("raft")]
+    [InlineData("snap")]
+    public void Two_data_directories_cannot_use_one_volume_at_once(string folder)
+    {
+        Skip.If(OperatingSystem.IsWindows(), "needs locks of directories");
+        _disk.CreateDirectory(In($"n1/{folder}"));
+        _disk.CreateDirectory(In("n2"));
+        Directory.CreateSymbolicLink(In($"n2/{folder}"), In($"n1/{folder}"));
+
+        using (DataDirectory.Open(_disk, In("n1")))
+        {
+            StorageFailedException refused = Assert.Throws<StorageFailedException>(() => DataDirectory.Open(_disk, In("n2")));
+            Assert.Contains($"n2/{folder} is in use by another process", refused.Message, StringComparison.Ordinal);
+        }
+
+        DataDirectory.Open(_disk, In("n2")).Dispose();
+    }
+
     [SkippableFact]
     public void A_lock_keeps_another_process_out()
     {

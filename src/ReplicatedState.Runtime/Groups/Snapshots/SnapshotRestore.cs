@@ -92,7 +92,7 @@ internal sealed class SnapshotRestore(
     private Exception Missing() => group == GroupId.System && wholeLog is null
         ? new StorageFailedException(
             $"The snapshot of group {group} at {meta.Position} is missing. Put the file back. {Advice.ReplaceNode}")
-        : new InvalidSnapshotException($"The file of the snapshot at {meta.Position} is missing");
+        : new InvalidSnapshotException($"The file of the snapshot at {meta.Position} is missing (is snap/ mounted?)");
 
     private GroupMachine Read(GroupMachine machine, StoredSnapshot file)
     {

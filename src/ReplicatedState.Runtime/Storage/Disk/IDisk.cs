@@ -47,4 +47,8 @@ public interface IDisk
     /// <summary>Locks a file for this process until the result is disposed.</summary>
     /// <exception cref="StorageFailedException">Another process holds it; the message says so.</exception>
     IDisposable Lock(string path);
+
+    /// <summary>Locks a directory itself, without a file in it. Null if it is missing, or the file system has no such locks.</summary>
+    /// <exception cref="StorageFailedException">Another process holds it; the message says so.</exception>
+    IDisposable? LockDirectory(string path) => null;
 }

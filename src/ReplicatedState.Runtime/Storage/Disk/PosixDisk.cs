@@ -117,6 +117,22 @@ public sealed class PosixDisk : IDisk
         }
     }
 
+    /// <inheritdoc/>
+    public IDisposable? LockDirectory(string path)
+    {
+        SafeFileHandle handle = PosixCalls.Open(path, PosixCalls.ReadOnly);
+        if (!handle.IsInvalid && PosixCalls.Lock(handle, PosixCalls.LockExclusiveNonBlocking) == 0)
+            return new HeldLock(handle, new PosixFile(path, handle));
+
+        // NFS locks only what is open for writing. A directory that can't be opened is reported by its store.
+        bool isHeld = !handle.IsInvalid && Marshal.GetLastPInvokeError() == PosixError.WouldBlock;
+        handle.Dispose();
+        return isHeld
+            ? throw new StorageFailedException(
+                $"The directory {path} is in use by another process: two nodes would destroy it. Is one volume mounted for both?")
+            : null;
+    }
+
     internal static StorageFailedException LockHeld(string path, string holder) => new(
         $"The data directory {Path.GetDirectoryName(path)} is in use by another process{holder}: "
         + "two nodes on one directory would destroy it. Stop the other process, or give this node a data directory of its own.")

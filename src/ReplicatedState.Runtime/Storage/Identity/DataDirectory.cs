@@ -25,16 +25,15 @@ public sealed class DataDirectory : IDisposable
     private const string LogName = "raft";
     private const string SnapshotName = "snap";
 
-    private readonly IDisposable _lock;
+    private readonly Stack<IDisposable?> _locks = [];
     private readonly string _identityPath;
     private readonly Lock _identityGate = new();
     private readonly NodeIdentityFile _identity;
 
-    private DataDirectory(IDisk disk, string path, IDisposable heldLock)
+    private DataDirectory(IDisk disk, string path)
     {
         Disk = disk;
         Path = path;
-        _lock = heldLock;
         _identityPath = System.IO.Path.Combine(path, "node.json");
         _identity = new NodeIdentityFile(disk, _identityPath);
     }
@@ -82,7 +81,21 @@ public sealed class DataDirectory : IDisposable
     {
         string full = System.IO.Path.GetFullPath(path);
         disk.CreateDirectory(full);
-        return new DataDirectory(disk, full, disk.Lock(System.IO.Path.Combine(full, LockName)));
+        var directory = new DataDirectory(disk, full);
+        try
+        {
+            directory._locks.Push(disk.Lock(System.IO.Path.Combine(full, LockName)));
+
+            // Each may be a volume that another node has too. Earlier releases would refuse a lock file in the log's directory.
+            directory._locks.Push(disk.LockDirectory(directory.LogPath));
+            directory._locks.Push(disk.LockDirectory(directory.SnapshotPath));
+            return directory;
+        }
+        catch
+        {
+            directory.Dispose();
+            throw;
+        }
     }
 
     /// <summary>The stored identity; null if the directory was never formatted.</summary>
@@ -108,7 +121,14 @@ public sealed class DataDirectory : IDisposable
     }
 
     /// <summary>Unlocks the directory.</summary>
-    public void Dispose() => _lock.Dispose();
+    public void Dispose()
+    {
+        lock (_locks)
+        {
+            while (_locks.TryPop(out IDisposable? held))
+                held?.Dispose();
+        }
+    }
 
     /// <summary>The name of something that a new data directory lacks, or null. Its log and snapshots may have empty volumes.</summary>
     internal static string? FindContent(IDisk disk, string path) => NamesIn(disk, path).FirstOrDefault(name => name switch
