@@ -209,7 +209,7 @@ internal sealed class ClusterFormation(
 
         if (nodes.Count != names.Count)
             return "not all configured peers are dialled yet.";
-        if (FounderChoice.WhoHasMetMember(nodes, names) is { } met)
+        if (founders.WhoHasMetMember(nodes, names) is { } met)
             return met;
         return string.Equals(names[0], node.Options.Name, StringComparison.Ordinal)
             ? null

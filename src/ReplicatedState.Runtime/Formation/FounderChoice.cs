@@ -21,10 +21,8 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
     /// <summary>Chooses the founders when it is safe. Returns why the node can't form a cluster with them; null if it can.</summary>
     public string? Look(long nowMs)
     {
-        if (!node.Options.UsesDiscovery)
+        if (!node.Options.UsesDiscovery || node.Options.Peers.Count > 0)
             return null;
-        if (node.Options.Peers.Count > 0)
-            return WhoHasMetMember(handshake.PeerNames);
         string[] names = [];
         if ((WhyJoin() ?? WhyIncomplete(out names)) is { } reason)
         {
@@ -46,9 +44,12 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
     }
 
     /// <summary>A greeting names the members of a cluster that its node has met. The founders themselves have just answered.</summary>
-    public static string? WhoHasMetMember(IEnumerable<Greeting> founders, IReadOnlyList<string> names)
+    public string? WhoHasMetMember(IEnumerable<Greeting> founders, IReadOnlyList<string> names)
     {
-        foreach (Greeting founder in founders)
+        // An open stream keeps its first greeting, while probes get the current one.
+        IEnumerable<Greeting> current = search.Probes.Select(static probe => probe.Answer).OfType<Greeting>()
+            .Where(answer => answer.ClusterLabel == node.Options.ClusterLabel && names.Contains(answer.Name));
+        foreach (Greeting founder in founders.Concat(current))
         {
             if (founder.Others.FirstOrDefault(place => !names.Contains(place.Name)) is { Name: { } member })
                 return $"'{founder.Name}' has met '{member}', which belongs to a cluster with this cluster_id. Recover that cluster; "
@@ -57,12 +58,6 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
 
         return null;
     }
-
-    /// <summary>An open stream keeps its first greeting, while probes get the current one.</summary>
-    private string? WhoHasMetMember(IReadOnlyList<string> names) => WhoHasMetMember(
-        search.Probes.Select(static probe => probe.Answer).OfType<Greeting>()
-            .Where(answer => answer.Cluster is null && answer.ClusterLabel == node.Options.ClusterLabel && names.Contains(answer.Name)),
-        names);
 
     private string? WhyJoin()
     {
@@ -108,8 +103,6 @@ internal sealed class FounderChoice(NodeContext node, AddressBook book, PeerSear
             return $"{found}; waiting for {expected - names.Length} more of {expected} nodes (discovery.expected_nodes).";
         if (isAnySilent)
             return $"{found}; waiting until every address answers or leaves the list, because a silent node may hold a cluster.";
-        if (WhoHasMetMember(names) is { } met)
-            return met;
         return nodes.Exists(other => other.Node == node.Identity.RaftId) ? null : $"{found}; waiting until it lists this node.";
     }
 }

@@ -193,6 +193,20 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public void A_wiped_founder_that_has_met_a_later_member_asks_for_its_readmission()
+    {
+        TestNode[] nodes = Start(4, expected: 4);
+        Form(nodes);
+        nodes[1].Kill();
+        nodes[1].Wipe();
+        nodes[1].Options = nodes[1].Options with { Peers = [.. nodes[..3].Select(static n => new PeerAddress(n.Name, n.Address))] };
+        nodes[1].Start();
+        List(nodes, nodes);
+
+        AssertWait([nodes[1]], "WipedNode");
+    }
+
+    [Fact]
     public void A_newcomer_waits_until_it_is_added_and_after_a_wipe_until_it_is_readmitted()
     {
         TestNode[] nodes = Start(4);
