@@ -86,18 +86,12 @@ public sealed class StopTests
         await using ObservedNode node = Patient();
         await node.StartAsync();
         await node.Stock.PutAsync(1);
-        TaskCompletionSource isWriting = new(TaskCreationOptions.RunContinuationsAsynchronously), written = new();
-        node.Computer.OnSync = () =>
-        {
-            if (Thread.CurrentThread.Name != "snapshots")
-                return;
-            isWriting.TrySetResult();
-            written.Task.Wait();
-        };
+        var written = new TaskCompletionSource();
+        Task isWriting = HoldSnapshots(node, written.Task);
         try
         {
             _ = node.Get<IClusterAdmin>().TakeSnapshotAsync().AsTask();
-            await isWriting.Task.WaitAsync(Eventually.Patience);
+            await isWriting.WaitAsync(Eventually.Patience);
 
             node.Get<ReplicatedNode>().RunningParts.Node.Fail("The device has failed.", null);
 
@@ -150,19 +144,13 @@ public sealed class StopTests
         await using ObservedNode node = Patient();
         await node.StartAsync();
         await node.Stock.PutAsync(1);
-        TaskCompletionSource isWriting = new(TaskCreationOptions.RunContinuationsAsynchronously), written = new();
-        node.Computer.OnSync = () =>
-        {
-            if (Thread.CurrentThread.Name != "snapshots")
-                return;
-            isWriting.TrySetResult();
-            written.Task.Wait();
-        };
+        var written = new TaskCompletionSource();
+        Task isWriting = HoldSnapshots(node, written.Task);
         using var http = new HttpClient();
         try
         {
             Task<HttpResponseMessage> backup = http.PostAsync(new Uri($"http://{node.HttpAddress}/consensus/backup"), null);
-            await isWriting.Task.WaitAsync(Eventually.Patience);
+            await isWriting.WaitAsync(Eventually.Patience);
 
             node.Get<IHostApplicationLifetime>().StopApplication();
 
@@ -201,6 +189,20 @@ public sealed class StopTests
                 VersionPolicy = HttpVersionPolicy.RequestVersionExact,
                 Content = new StreamContent(message.Reader.AsStream()) { Headers = { ContentType = new("application/grpc") } },
             });
+    }
+
+    /// <summary>Returns a task that ends when a snapshot's sync is held.</summary>
+    private static Task HoldSnapshots(ObservedNode node, Task until)
+    {
+        var isHeld = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        node.Computer.OnSync = () =>
+        {
+            if (Thread.CurrentThread.Name != "snapshots")
+                return;
+            isHeld.TrySetResult();
+            until.Wait();
+        };
+        return isHeld.Task;
     }
 
     private static ObservedNode Patient(Action<IServiceCollection>? add = null) => new("n1")

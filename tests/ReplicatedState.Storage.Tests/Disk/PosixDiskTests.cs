@@ -182,7 +182,8 @@ public sealed partial class PosixDiskTests : IDisposable
         using (DataDirectory.Open(_disk, In("n1")))
         {
             StorageFailedException refused = Assert.Throws<StorageFailedException>(() => DataDirectory.Open(_disk, In("n2")));
-            Assert.Contains($"n2/{folder} is in use by another process", refused.Message, StringComparison.Ordinal);
+            Assert.Contains($"n2/{folder} is in use already", refused.Message, StringComparison.Ordinal);
+            Assert.True(refused.IsInUse);
         }
 
         DataDirectory.Open(_disk, In("n2")).Dispose();

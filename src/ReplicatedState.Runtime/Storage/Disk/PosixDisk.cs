@@ -127,10 +127,14 @@ public sealed class PosixDisk : IDisk
         // NFS locks only what is open for writing. A directory that can't be opened is reported by its store.
         bool isHeld = !handle.IsInvalid && Marshal.GetLastPInvokeError() == PosixError.WouldBlock;
         handle.Dispose();
-        return isHeld
-            ? throw new StorageFailedException(
-                $"The directory {path} is in use by another process: two nodes would destroy it. Is one volume mounted for both?")
-            : null;
+        if (!isHeld)
+            return null;
+        throw new StorageFailedException(
+            $"The volume at {path} is in use already, and sharing it would destroy it. Is it mounted for another node too, "
+            + "or as both raft/ and snap/?")
+        {
+            IsInUse = true,
+        };
     }
 
     internal static StorageFailedException LockHeld(string path, string holder) => new(
