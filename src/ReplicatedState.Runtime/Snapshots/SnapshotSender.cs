@@ -138,6 +138,10 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
             if (other.To == request.To)
                 return false;
 
+            // The follower checks the file, which has no time limit and takes nothing from this node.
+            if (other.HasArrived)
+                continue;
+
             // The majority may need a voter, so it doesn't wait for slow learners.
             if (IsVoter(other.Client, other.To) || !IsVoter(request.Client, request.To))
                 before++;

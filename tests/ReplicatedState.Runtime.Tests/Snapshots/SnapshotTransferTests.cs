@@ -116,6 +116,28 @@ public sealed class SnapshotTransferTests
     }
 
     [Fact]
+    public void Followers_that_hang_after_their_last_chunk_do_not_hold_up_other_transfers()
+    {
+        TestCluster cluster = WithStraggler(out _);
+        TestNode[] hanging = [cluster.AddNewcomer(), cluster.AddNewcomer()];
+        var observer = new TransferObserver(cluster);
+        observer.Fate = message =>
+            message.Kind == SnapshotMessageKind.Done && hanging.Any(node => node.Address == observer.Seen[^1].From)
+                ? FrameFate.Lost
+                : FrameFate.Arrives;
+        TestNode next = cluster.AddNewcomer();
+
+        foreach (TestNode learner in hanging.Append(next))
+        {
+            learner.Start();
+            cluster.Leader.Administer(AdministrationAction.AddMember, learner.Name, asLearner: true);
+            cluster.RunFor(2000);
+        }
+
+        cluster.RunUntil(() => next.Group()?.SnapshotsInstalled > 0, withinMs: 5000);
+    }
+
+    [Fact]
     public void Members_that_died_while_they_waited_for_their_turn_do_not_get_it()
     {
         TestCluster cluster = WithStraggler(out _);
