@@ -13,6 +13,9 @@ internal sealed class ConnectionIdentity
     /// </summary>
     public string? Problem { get; set; } = "it presents no certificate";
 
+    /// <summary>Whether the certificate's usage excludes servers, and so nodes.</summary>
+    public bool IsForClientsOnly { get; set; }
+
     /// <summary>Whether the handshake agreed on HTTP/2. The TCP transport names no protocol.</summary>
     public bool IsHttp2 { get; set; }
 }

@@ -136,7 +136,11 @@ internal static class EncryptedEndpoint
                 var certificate = presented as X509Certificate2;
                 identity.Problem = CertificateCheck.ProblemOf(certificate, chain, current.Authorities, isServer: false, host: null);
                 if (certificate is not null)
+                {
                     identity.Names = CertificateCheck.NamesOf(certificate);
+                    identity.IsForClientsOnly = CertificateCheck.IsForClientsOnly(certificate);
+                }
+
                 return true;
             };
 #pragma warning restore CA5359

@@ -1,4 +1,3 @@
-using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
@@ -22,7 +21,7 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     private readonly NodeToken _calls;
     private readonly TlsConnector? _tls;
 
-    /// <summary>The host that others find in this node's certificate; null if they look for its name, or none is known.</summary>
+    /// <summary>The host that clients, and nodes without mutual TLS, look for in this node's certificate; null if none is known.</summary>
     private readonly string? _dialledHost;
 
     /// <exception cref="InvalidConfigurationException">A certificate file is missing or unusable.</exception>
@@ -42,12 +41,12 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         string address = configuration.Addresses.AdvertisedPeer;
         string host = address[..address.LastIndexOf(':')];
         bool isDialled = (options.OtherNodes > 0 || options.AdvertiseAddr.Length > 0) && Uri.CheckHostName(host) != UriHostNameType.Unknown;
-        _dialledHost = isDialled && !_options.EnableMtls ? host : null;
+        _dialledHost = isDialled ? host : null;
         Certificates = new CertificateStore(
             new CertificateFiles(_options.CertFile, _options.KeyFile, _options.KeyPassword, _options.CaFile),
             TimeProvider.System,
             problem => LogNotReloaded(logger, problem),
-            certificates => NameProblemOf(certificates) ?? (Certificates is null ? null : RenewalProblemOf(certificates)));
+            certificates => Examine(certificates, logger));
         _tls = new TlsConnector(Certificates, _options.SkipVerify, checksHost: !_options.EnableMtls);
 
         // During a roll-out nobody refuses the node yet, so nothing else would show this before the last step.
@@ -131,7 +130,8 @@ internal sealed partial class NodeSecurity : IPeerSecurity
     public string? NodeOf(ConnectionIdentity? identity, string? proof) =>
         _calls.Verify(Calling, proof)
         ?? (NodeToken.NameIn(proof) is { } name
-            && identity is { Problem: null }
+            && (_options.ClusterToken.Length == 0 || _options.Rollout) // a client may have a member's name in its certificate
+            && identity is { Problem: null, IsForClientsOnly: false }
             && identity.Names.Contains(name, StringComparer.OrdinalIgnoreCase) ? name : null);
 
     /// <summary>Where an API key stands for the nodes, every administrator's key does, so that the key can be changed.</summary>
@@ -142,55 +142,8 @@ internal sealed partial class NodeSecurity : IPeerSecurity
                 .Select(static user => user.ApiKey)
                 .Concat([callers.ApiKey, _options.AcceptedToken]);
 
-    /// <summary>A running node keeps its certificate rather than take one that the others would refuse at the next connection.</summary>
-    private string? RenewalProblemOf(CertificateSet certificates)
-    {
-        if (_options.SkipVerify || certificates.Own is not { } own)
-            return null;
-        using var presented = new X509Chain();
-        presented.ChainPolicy.ExtraStore.AddRange(own.IntermediateCertificates.ToArray());
-
-        // New connections wait meanwhile. A download changes the verdict only without mutual TLS.
-        TimeSpan download = TimeSpan.FromSeconds(_options.EnableMtls ? 0 : 2);
-
-        // Without ca_file, callers may trust an authority that this computer doesn't.
-        string? problem = certificates.Authorities is null
-            ? CertificateCheck.OwnProblemOf(own.TargetCertificate)
-            : CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: true, host: null, download);
-        if (_options.EnableMtls)
-            problem ??= CertificateCheck.ProblemOf(own.TargetCertificate, presented, certificates.Authorities, isServer: false, null);
-
-        // If the certificate in use lacks the host too, the others reach this node in another way.
-        if (_dialledHost is { } host && Certificates?.Last.Own is { } used
-            && CertificateCheck.HostProblemOf(used.TargetCertificate, host) is null)
-            problem ??= CertificateCheck.HostProblemOf(own.TargetCertificate, host);
-        return problem is null ? null : $"Others would refuse this node: {problem}.";
-    }
-
-    /// <summary>With mutual TLS, the other nodes accept only a certificate with this node's name.</summary>
-    private string? NameProblemOf(CertificateSet certificates)
-    {
-        if (!_options.EnableMtls || certificates.Own?.TargetCertificate is not { } own)
-            return null;
-        IReadOnlyList<string> names = CertificateCheck.NamesOf(own);
-        return names.Contains(NodeName, StringComparer.OrdinalIgnoreCase)
-            ? null
-            : $"The certificate in {_options.CertFile} (security.cert_file) is for {string.Join(", ", names)}, and this node is "
-                + $"'{NodeName}': the other nodes would refuse it. Issue one with the node_id among the names.";
-    }
-
     private static PeerProof? ProofOf(IReadOnlyList<string>? certificateNames, string? tokenName) =>
         certificateNames is not null ? new PeerProof(certificateNames, "certificate")
         : tokenName is not null ? new PeerProof([tokenName], "cluster token")
         : null;
-
-    [LoggerMessage(
-        120,
-        LogLevel.Warning,
-        "The changed certificate files can't be used, so the node keeps the certificates from before: {Problem} "
-        + "It keeps trying.")]
-    private static partial void LogNotReloaded(ILogger logger, string problem);
-
-    [LoggerMessage(144, LogLevel.Warning, "The node's certificate has a flaw. {Problem}")]
-    private static partial void LogFlawed(ILogger logger, string problem);
 }

@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
-using ReplicatedState.Client;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport;
 using ReplicatedState.Transport.Clients;
@@ -65,9 +64,8 @@ internal sealed partial class PeerPortGuard(
     private GrpcStatus? CheckPeer(HttpContext context, ConnectionIdentity? connection)
     {
         // Peers have no roles, and a new node's name isn't known yet. So only the usage tells a client's certificate from a node's.
-        if (security.RequiresCertificate && connection is not null
-            && context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate
-            && CertificateCheck.IsForClientsOnly(certificate))
+        if (security.RequiresCertificate && connection is { IsForClientsOnly: true }
+            && context.Features.Get<ITlsConnectionFeature>()?.ClientCertificate is { } certificate)
             return new GrpcStatus(
                 StatusCode.Unauthenticated,
                 $"Node '{security.NodeName}' refuses the caller as a peer: the certificate '{certificate.Subject}' "

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
 using Microsoft.IdentityModel.Tokens;
 using ReplicatedState.Client;
 
@@ -8,19 +9,24 @@ namespace ReplicatedState.AspNetCore.Security;
 internal static class TokenKeyFile
 {
     /// <exception cref="InvalidConfigurationException">The file is missing or unusable.</exception>
-    public static SecurityKey[] Read(string path)
+    public static SecurityKey[] Read(string path, ILogger logger)
     {
         try
         {
             var keys = new List<SecurityKey>();
-            for (ReadOnlySpan<char> rest = PemFile.Read(path); PemEncoding.TryFind(rest, out PemFields block);)
+            string text = PemFile.ReadBlocks(path);
+            for (ReadOnlySpan<char> rest = text; PemEncoding.TryFind(rest, out PemFields block);)
             {
                 if (rest[block.Label].EndsWith(" KEY", StringComparison.Ordinal))
                     keys.Add(KeyOf(rest[block.Location]));
                 rest = rest[block.Location.End..];
             }
 
-            return keys.Count > 0 ? [.. keys] : throw new CryptographicException("it has no key");
+            if (keys.Count == 0)
+                throw new CryptographicException("it has no key");
+            if (PemFile.CountBlocks(text, "KEY") + PemFile.CountBlocks(text, "CERTIFICATE") - keys.Count is > 0 and var ignored)
+                PemWarning.Log(logger, "admin_api.jwt_key_file", path, ignored);
+            return [.. keys];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {

@@ -37,7 +37,7 @@ internal sealed partial class TokenValidator
             return;
         string path = section.JwtKeyFile;
         _fileKeys = new ReloadedFiles<SecurityKey[]>(
-            [path], () => TokenKeyFile.Read(path), TimeProvider.System, problem => LogNotReloaded(logger, problem));
+            [path], () => TokenKeyFile.Read(path, logger), TimeProvider.System, problem => LogNotReloaded(logger, problem));
         _parameters.IssuerSigningKeyResolver = (_, _, _, _) => _fileKeys.Current;
     }
 

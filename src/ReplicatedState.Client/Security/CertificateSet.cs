@@ -11,13 +11,15 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
 {
     private const string PfxMark = ".pfx";
 
+    /// <summary>How many certificates in the file of the authorities couldn't be read.</summary>
+    public int IgnoredAuthorities { get; private init; }
+
     /// <summary>Reads the files.</summary>
     /// <exception cref="InvalidConfigurationException">A file is missing or unusable; the message names it and the cause.</exception>
     public static CertificateSet Read(CertificateFiles files)
     {
-        return new CertificateSet(
-            files.CertFile.Length == 0 ? null : ReadOwn(files),
-            files.CaFile.Length == 0 ? null : Guard(files.CaFile, "security.ca_file", () => ReadAuthorities(files.CaFile)));
+        var own = new CertificateSet(files.CertFile.Length == 0 ? null : ReadOwn(files), Authorities: null);
+        return files.CaFile.Length == 0 ? own : Guard(files.CaFile, "security.ca_file", () => own.WithAuthorities(files.CaFile));
     }
 
     private static SslStreamCertificateContext ReadOwn(CertificateFiles files)
@@ -45,8 +47,8 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
     private static X509Certificate2 ReadPem(CertificateFiles files, X509Certificate2Collection chain)
     {
         string keyFile = files.KeyFile.Length > 0 ? files.KeyFile : files.CertFile;
-        string certificates = PemFile.Read(files.CertFile);
-        string key = Guard(keyFile, "security.key_file", () => PemFile.Read(keyFile));
+        string certificates = PemFile.ReadBlocks(files.CertFile);
+        string key = Guard(keyFile, "security.key_file", () => PemFile.ReadBlocks(keyFile));
         chain.ImportFromPem(certificates);
         bool isEncrypted = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
         if (isEncrypted && files.KeyPassword.Length == 0)
@@ -63,11 +65,14 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
             return X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), null);
     }
 
-    private static X509Certificate2Collection ReadAuthorities(string path)
+    private CertificateSet WithAuthorities(string path)
     {
+        string text = PemFile.ReadBlocks(path);
         X509Certificate2Collection authorities = [];
-        authorities.ImportFromPemFile(path);
-        return authorities.Count > 0 ? authorities : throw new CryptographicException("it contains no certificate in PEM");
+        authorities.ImportFromPem(text);
+        return authorities.Count > 0
+            ? this with { Authorities = authorities, IgnoredAuthorities = PemFile.CountBlocks(text, "CERTIFICATE") - authorities.Count }
+            : throw new CryptographicException("it contains no certificate in PEM");
     }
 
     private static T Guard<T>(string path, string key, Func<T> read)

@@ -9,6 +9,15 @@ internal static class PemFile
 #pragma warning disable RS0030 // The ban concerns files that the node writes.
     public static string Read(string path) => File.ReadAllText(path);
 
+    /// <summary>Reads a file that may be joined from several. .NET skips blocks that touch each other or a byte order mark.</summary>
+    /// <exception cref="IOException">The file is missing or unreadable.</exception>
+    public static string ReadBlocks(string path) =>
+        Read(path).Replace('\uFEFF', '\n').Replace("----------BEGIN ", "-----\n-----BEGIN ", StringComparison.Ordinal);
+
+    /// <summary>Counts the blocks whose label has this ending, damaged ones included.</summary>
+    public static int CountBlocks(string text, string kind) => text.Split('\n', StringSplitOptions.TrimEntries).Count(line =>
+        line.StartsWith("-----BEGIN ", StringComparison.Ordinal) && line.Contains($" {kind}-----", StringComparison.Ordinal));
+
     /// <summary>A hash of a file's content; empty if it can't be opened, which reading it then explains.</summary>
     /// <remarks>The modification time can't tell two keys apart: copies may keep it, and Nix gives all files the same.</remarks>
     public static string FingerprintOf(string path)

@@ -70,6 +70,17 @@ public sealed class AcceptedTokenTests : IDisposable
         Assert.Null((await _validator.ValidateAsync("", other)).Subject);
     }
 
+    [Fact]
+    public void Joined_key_files_give_all_keys_and_a_warning_of_a_certificate()
+    {
+        using var authority = new TestAuthority();
+        using var log = new RecordedWarnings();
+        File.AppendAllText(_file, $"{_key.ExportRSAPublicKeyPem()}\n{File.ReadAllText(authority.CaFile)}");
+
+        Assert.Equal(2, TokenKeyFile.Read(_file, log).Length);
+        Assert.StartsWith($"The node ignores 1 of the blocks in {_file} (admin_api.jwt_key_file)", Assert.Single(log.Messages));
+    }
+
     public void Dispose()
     {
         _key.Dispose();

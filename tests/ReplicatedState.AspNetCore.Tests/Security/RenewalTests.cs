@@ -30,10 +30,7 @@ public sealed class RenewalTests : IDisposable
         var options = new ConsensusOptions { NodeId = "n1", AdvertiseAddr = "n1.example.com" };
         (options.Security.EnableTls, options.Security.CaFile) = (true, hasCaFile ? _authority.CaFile : "");
         options.Security.CertFile = _authority.Issue("node.pem", [before]);
-        CertificateStore store = new NodeSecurity(
-            new NodeConfiguration(options, NodeAddresses.Of(options), []),
-            new LiveOptions(new ConfigurationManager(), []),
-            _log.CreateLogger<NodeSecurity>()).Certificates!;
+        CertificateStore store = SecurityOf(options).Certificates!;
         CertificateSet first = store.Last;
 
         _authority.Issue("node.pem", [after], isForClientsOnly: isForClientsOnly);
@@ -41,6 +38,58 @@ public sealed class RenewalTests : IDisposable
 
         Assert.Equal(refusal is not null, store.Last == first);
         Assert.All(_log.Messages, message => Assert.Contains(refusal!, message));
+    }
+
+    [Theory]
+    [InlineData("n1.example.com", false, null)]
+    [InlineData("n1", false, "but clients will refuse the node: its certificate 'CN=n1' is not for 'n1.example.com'")]
+    [InlineData("n1.example.com", true, "former security.ca_file will refuse the node: its certificate 'CN=n1' was issued by 'CN=Next'")]
+    public async Task A_node_warns_of_a_renewal_that_only_some_callers_refuse(string host, bool changesAuthority, string? warning)
+    {
+        ConsensusOptions options = WithMutualTls();
+        CertificateStore store = SecurityOf(options).Certificates!;
+        CertificateSet first = store.Last;
+        using var next = new TestAuthority("Next");
+        TestAuthority issuer = changesAuthority ? next : _authority;
+
+        File.Copy(issuer.Issue("next.pem", ["n1", host]), options.Security.CertFile, overwrite: true);
+        await File.WriteAllTextAsync(options.Security.CaFile, await File.ReadAllTextAsync(issuer.CaFile));
+        await Eventually.HoldsAsync("the renewal", () => Task.FromResult(store.Current != first), static () => "");
+
+        Assert.Equal(warning is null ? 0 : 1, _log.Messages.Count);
+        Assert.All(_log.Messages, message => Assert.Contains(warning!, message));
+    }
+
+    [Theory]
+    [InlineData("", 3, 0)]
+    [InlineData("\uFEFF", 3, 0)]
+    [InlineData("\r\n\uFEFF", 3, 0)]
+    [InlineData("\n#", 2, 0)]
+    [InlineData("\n-----BEGIN CERTIFICATE-----\nMII\n-----END CERTIFICATE-----\n", 3, 1)]
+    public void Joined_files_of_authorities_give_all_of_them_or_a_warning(string joint, int authorities, int warnings)
+    {
+        ConsensusOptions options = WithMutualTls();
+        using TestAuthority second = new("Second"), third = new("Third");
+        File.AppendAllText(_authority.CaFile, $"\n{File.ReadAllText(second.CaFile)}{joint}{File.ReadAllText(third.CaFile)}");
+
+        Assert.Equal(authorities, SecurityOf(options).Certificates!.Last.Authorities!.Count);
+        Assert.Equal(warnings, _log.Messages.Count);
+        Assert.All(_log.Messages, static message => Assert.StartsWith("The node ignores 1 of the blocks in ", message));
+    }
+
+    [Theory]
+    [InlineData(false, "", false, "n2")]
+    [InlineData(true, "", false, null)]
+    [InlineData(false, "a-token-of-16-characters", false, null)]
+    [InlineData(false, "a-token-of-16-characters", true, "n2")]
+    public void A_members_name_in_a_certificate_proves_a_node_only_if_nothing_tells_clients_apart(
+        bool isForClientsOnly, string token, bool isRollout, string? node)
+    {
+        ConsensusOptions options = WithMutualTls();
+        (options.Security.ClusterToken, options.Security.Rollout) = (token, isRollout);
+        var caller = new ConnectionIdentity { Names = ["n2"], Problem = null, IsForClientsOnly = isForClientsOnly };
+
+        Assert.Equal(node, SecurityOf(options).NodeOf(caller, "n2:"));
     }
 
     [Fact]
@@ -126,4 +175,17 @@ public sealed class RenewalTests : IDisposable
         _authority.Dispose();
         _log.Dispose();
     }
+
+    private ConsensusOptions WithMutualTls()
+    {
+        var options = new ConsensusOptions { NodeId = "n1", AdvertiseAddr = "n1.example.com" };
+        (options.Security.EnableMtls, options.Security.CaFile) = (true, _authority.CaFile);
+        options.Security.CertFile = _authority.Issue("node.pem", ["n1", "n1.example.com"]);
+        return options;
+    }
+
+    private NodeSecurity SecurityOf(ConsensusOptions options) => new(
+        new NodeConfiguration(options, NodeAddresses.Of(options), []),
+        new LiveOptions(new ConfigurationManager(), []),
+        _log.CreateLogger<NodeSecurity>());
 }
