@@ -17,7 +17,8 @@ internal static class SecurityRules
         CheckSecret("security.accepted_token", security.AcceptedToken, report);
         bool isLocal = options.DiscoversPeers
             ? ConsensusOptionsValidator.IsLoopback(options.BindAddr.Length > 0 ? options.BindAddr : options.AdvertiseAddr)
-            : options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address));
+            : options.Peers.All(static peer => ConsensusOptionsValidator.IsLoopback(peer.Address))
+                && (options.BindAddr.Length == 0 || ConsensusOptionsValidator.IsLoopback(options.BindAddr));
         if (security.Rollout && !security.UsesTls && security.ClusterToken.Length == 0)
             report.Warn("security.rollout has no effect: nothing is being introduced");
         else if (security.Rollout)

@@ -68,6 +68,15 @@ public sealed class ConsensusOptionsValidatorTests
                     .Accepted().Report.Warnings),
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("0.0.0.0", 1)]
+    [InlineData("10.0.0.1", 1)]
+    [InlineData("127.0.0.1", 0)]
+    [InlineData("[::1]", 0)]
+    public void A_node_without_peers_gets_that_warning_if_it_listens_on_the_network(string address, int warnings) => Assert.Equal(
+        warnings,
+        Configured.Environment(("CONSENSUS_BIND_ADDR", address)).Accepted().Report.Warnings.Count(static w => w.Contains("without TLS")));
+
     [Fact]
     public void Acknowledging_before_syncing_gets_a_warning() =>
         Assert.Contains(
