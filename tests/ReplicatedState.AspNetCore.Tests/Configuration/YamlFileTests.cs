@@ -29,8 +29,21 @@ public sealed class YamlFileTests
     [InlineData("consensus:\n  node_id: n1\nPeers: n1=a:1,n2=b:1\n", "line 3: 'Peers' doesn't stand inside")]
     [InlineData("consensus:\n\u00A0\u00A0node_id: n1\n", "line 2: the line is indented with the character U+00A0")]
     [InlineData("consensus:\n  node_id: n1\n\u3000bootstrap: never\n", "line 3: the line is indented with the character U+3000")]
+    [InlineData("consensus:\n  security:\n    cluster_token: !!Xk3]abcdefghijklmn\n", "line 3: a tag ('!') or an escape")]
+    [InlineData("consensus:\n  node_id: \"\\UFFFFFFFF\"\n", "line 2: a tag ('!') or an escape")]
+    [InlineData("consensus:\n  security:\n    cluster_token: {3F2504E0-4F89-11D3-9A0C}\n", "line 3: a word inside { } has no colon")]
+    [InlineData("consensus:\n  security: { enable_mtls true }\n", "line 2: a word inside { } has no colon")]
+    [InlineData("consensus: { node_id: n1, peers: n1=a:7000,n2=b:7000 }\n", "line 1: a word inside { } has no colon")]
+    [InlineData("extensions:\n  consensus:\n    election: { preferred_zones: a,b }\n", "line 3: a word inside { } has no colon")]
     public void A_slip_that_would_lose_a_setting_is_refused_with_its_line(string yaml, string message) =>
         Assert.Contains(message, Refusal(() => Values(yaml)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("consensus: { node_id: n1, cluster_id: , http_port : null, 'bind_port':~, raft: { pre_vote: } }\n")]
+    [InlineData("\uFEFF# \u00E9\U0001F600\r\n\r\nconsensus: {\r\n  node_id: n1, # \U0001F600\r\n  cluster_id:\r\n  }\r\n")]
+    [InlineData("colours: { red, green }\nextensions: { shop: { open } }\nconsensus: { node_id: n1, }\n")]
+    public void Keys_without_values_and_the_words_of_the_application_may_stand_inside_braces(string yaml) =>
+        Assert.Equal("n1", Values(yaml).Values["consensus:node_id"]);
 
     [Theory]
     [InlineData("  \u00A0cluster_id: c\n")]

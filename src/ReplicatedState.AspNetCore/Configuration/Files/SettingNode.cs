@@ -14,6 +14,9 @@ internal sealed record SettingText(int Line, string? Text) : SettingNode(Line)
 
     /// <summary>Whether the value is missing because YAML took what looks like a secret for a comment.</summary>
     public bool IsHiddenByComment { get; init; }
+
+    /// <summary>Whether the value is missing because its key is a word without a colon inside <c>{ }</c>.</summary>
+    public bool LacksColon { get; init; }
 }
 
 /// <summary>A list.</summary>

@@ -40,6 +40,13 @@ internal sealed class YamlSettings
             int line = (int)(reader._parser.Current?.Start.Line ?? 1);
             throw ConfigurationText.Mistake(file, line, "a '[' or '{' isn't closed, here or in a line nearby", error);
         }
+        catch (ArgumentException)
+        {
+            // It has no place either, and its message may quote a secret.
+            throw reader.Mistake(
+                (int)(reader._parser.Current?.Start.Line ?? 1),
+                "a tag ('!') or an escape ('\\') isn't valid, here or in a line nearby: put the value in single quotes");
+        }
     }
 
     private SettingNode? ReadDocument()
@@ -76,7 +83,7 @@ internal sealed class YamlSettings
         {
             Scalar scalar => new SettingText(line, IsOpen(scalar) ? null : scalar.Value) { IsMisread = IsMisread(scalar) },
             SequenceStart => ReadList(line, depth),
-            MappingStart => ReadMap(line, depth),
+            MappingStart map => ReadMap(line, depth, isInBraces: map.Style == MappingStyle.Flow),
             _ => throw Mistake(line, "this is neither a value nor a list nor a key"),
         };
         if (start is NodeEvent { Anchor: { IsEmpty: false } anchor })
@@ -92,7 +99,7 @@ internal sealed class YamlSettings
         return new SettingList(line, items);
     }
 
-    private SettingMap ReadMap(int line, int depth)
+    private SettingMap ReadMap(int line, int depth, bool isInBraces)
     {
         var entries = new List<SettingEntry>();
         var defaults = new List<SettingEntry>();
@@ -107,6 +114,8 @@ internal sealed class YamlSettings
             SettingNode value = ReadNode(depth + 1);
             if (value is SettingText { Text: null } open && EndsWithLongComment(keyLine))
                 value = open with { IsHiddenByComment = true };
+            if (value is SettingText { Text: null } bare && isInBraces && _text.AsSpan((int)key.End.Index).TrimStart() is not [':', ..])
+                value = bare with { LacksColon = true };
             if (key is { Value: "<<", Style: ScalarStyle.Plain })
                 defaults.AddRange(MapsOf(value, keyLine).SelectMany(static map => map.Entries.Concat(map.Defaults)));
             else
