@@ -29,7 +29,7 @@ internal static class ConsensusConfigurationReader
                         $"'{value.WrittenPath}' is set twice in {value.Origin}, to '{SecretKeys.Show(seen[value.NormalizedPath])}' and "
                         + $"to '{SecretKeys.Show(value)}'");
                 if (effective.TryGetValue(value.NormalizedPath, out ConfiguredValue? earlier))
-                    WarnOfTwoVariables(earlier, value, report);
+                    WarnOfHidingVariable(earlier, value, report);
                 if (KeyName.Normalize(value.Segments[0]) == PeersPath)
                     peers.Add(value);
                 else
@@ -47,13 +47,21 @@ internal static class ConsensusConfigurationReader
         return effective.Count > 0 || into.Peers.Count > 0;
     }
 
-    /// <summary>An image may set the variable that takes precedence, and its operator the other one.</summary>
-    private static void WarnOfTwoVariables(ConfiguredValue earlier, ConfiguredValue later, ConfigurationReport report)
+    /// <summary>
+    /// An image may set the variable that takes precedence, and its operator the other one. The command line loses if the application adds
+    /// environment variables after it.
+    /// </summary>
+    private static void WarnOfHidingVariable(ConfiguredValue earlier, ConfiguredValue later, ConfigurationReport report)
     {
-        if ((earlier.Origin, later.Origin) is (ConfigurationLayers.HostVariables, ConfigurationLayers.OwnVariables)
-            && earlier.Text != later.Text)
+        string? hidden = earlier.Origin switch
+        {
+            ConfigurationLayers.HostVariables => "the variable Consensus__…",
+            ConfigurationLayers.CommandLine => "the command line",
+            _ => null,
+        };
+        if (hidden is not null && later.Origin == ConfigurationLayers.OwnVariables && earlier.Text != later.Text)
             report.Warn(
-                $"'{earlier.WrittenPath}': the variable Consensus__… says '{SecretKeys.Show(earlier)}', and is ignored, "
+                $"'{earlier.WrittenPath}': {hidden} says '{SecretKeys.Show(earlier)}', and is ignored, "
                 + $"because CONSENSUS_… says '{SecretKeys.Show(later)}'");
     }
 

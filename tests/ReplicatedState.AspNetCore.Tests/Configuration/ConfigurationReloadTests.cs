@@ -86,6 +86,25 @@ public sealed class ConfigurationReloadTests : IDisposable
     }
 
     [Fact]
+    public async Task An_appsettings_file_that_is_deleted_while_the_node_starts_does_not_reset_its_keys()
+    {
+        string file = Path.Combine(_root, "appsettings.json");
+        await File.WriteAllTextAsync(file, """{ "Consensus": { "Raft": { "TrailingLogs": 7 } } }""");
+        Write("");
+        using IHost host = BuildHost();
+        host.Services.GetRequiredService<ConfigurationReload>();
+        IConfiguration configuration = host.Services.GetRequiredService<IConfiguration>();
+        File.Delete(file);
+        await Eventually.HoldsAsync("the loss", () => Task.FromResult(configuration["Consensus:Raft:TrailingLogs"] is null), () => "");
+
+        await host.StartAsync();
+
+        await LoggedAsync("appsettings.json is missing, empty or invalid");
+        Assert.Equal(7, host.Services.GetRequiredService<LiveOptions>().Current.Raft.TrailingLogs);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_file_that_changes_while_the_node_starts_is_taken_over()
     {
         Write("raft: { snapshot_threshold: 0 }");

@@ -138,6 +138,14 @@ public sealed class ConfigurationSourceTests
         Assert.Equal(warnings, configured.Report.Warnings.Count(static warning => warning.Contains("says '/volume', and is ignored")));
     }
 
+    [Fact]
+    public void A_variable_that_hides_the_command_line_gets_a_warning() => Assert.Contains(
+        Configured.From(new ConfigurationBuilder()
+            .AddCommandLine(["--consensus:storage:path=/restore"])
+            .Add(new ConsensusEnvironment(new Dictionary<string, string> { ["CONSENSUS_STORAGE_PATH"] = "/data" }))
+            .Build()).Report.Warnings,
+        static warning => warning.Contains("the command line says '/restore', and is ignored, because CONSENSUS_… says '/data'"));
+
     [Theory]
     [InlineData("n1=h1:7001;n2=h2:7002;n3=h3:7003")]
     [InlineData("n1=h1:7001 n2=h2:7002 n3=h3:7003")]

@@ -23,7 +23,7 @@ internal sealed partial class ConfigurationReload(
     private readonly Lock _gate = new();
 
     /// <summary>The application's own files, such as appsettings.json, that had keys of the node when it last took them over.</summary>
-    private FileConfigurationProvider[] _files = [];
+    private FileConfigurationProvider[] _files = FilesWithKeys(configuration);
 
     private NodeConfiguration? _seen;
     private string? _trouble;
@@ -35,7 +35,6 @@ internal sealed partial class ConfigurationReload(
     public void Start()
     {
         options.Replace(started.Options);
-        NoteFiles();
         _registration = ChangeToken.OnChange(configuration.GetReloadToken, Reload);
         if (source.HasChanged)
             Reload(); // a start can take long
@@ -61,7 +60,7 @@ internal sealed partial class ConfigurationReload(
                 Report(changed.Options);
                 foreach (string warning in changed.Warnings.Except((_seen ?? started).Warnings))
                     LogWarning(warning);
-                NoteFiles();
+                _files = FilesWithKeys(configuration);
                 _seen = changed;
                 _trouble = null;
             }
@@ -143,14 +142,14 @@ internal sealed partial class ConfigurationReload(
 
     private static string PeersOf(ConsensusOptions options) => string.Join(',', options.Peers);
 
-    private IEnumerable<T> Providers<T>() => (configuration as IConfigurationRoot)?.Providers.OfType<T>() ?? [];
+    private static IEnumerable<T> Providers<T>(IConfiguration of) => (of as IConfigurationRoot)?.Providers.OfType<T>() ?? [];
 
-    private void NoteFiles() => _files =
-        [.. Providers<FileConfigurationProvider>()
+    private static FileConfigurationProvider[] FilesWithKeys(IConfiguration of) =>
+        [.. Providers<FileConfigurationProvider>(of)
             .Where(static file => ConfigurationLayers.Roots.Any(root => file.GetChildKeys([], root).Any()))];
 
     /// <summary>Why a file isn't used as it is now; null if all are. .NET forgets all keys of a file that is missing or invalid.</summary>
-    private string? FindTrouble() => Providers<ConsensusFileProvider>().Select(static file => file.Trouble)
+    private string? FindTrouble() => Providers<ConsensusFileProvider>(configuration).Select(static file => file.Trouble)
         .Concat(_files.Where(static file => !file.GetChildKeys([], null).Any())
             .Select(static file => $"{file.Source.Path} is missing, empty or invalid. If it is meant to be empty, give it any key"))
         .FirstOrDefault(static trouble => trouble is not null);
