@@ -46,7 +46,13 @@ public static class ReplicatedStateOpenApiOptionsExtensions
                 + $"{string.Join(' ', read.Diagnostic?.Errors.Select(static error => error.Message) ?? [])}");
         document.Paths ??= [];
         foreach ((string path, IOpenApiPathItem item) in own.Paths)
+        {
+            // The application may serve other methods at the same path.
+            foreach ((HttpMethod method, OpenApiOperation operation) in document.Paths.GetValueOrDefault(path)?.Operations ?? [])
+                item.Operations?.TryAdd(method, operation);
             document.Paths[path] = item;
+        }
+
         document.Components ??= new OpenApiComponents();
         document.Components.Schemas ??= new Dictionary<string, IOpenApiSchema>();
         foreach ((string name, IOpenApiSchema schema) in own.Components?.Schemas ?? new Dictionary<string, IOpenApiSchema>())

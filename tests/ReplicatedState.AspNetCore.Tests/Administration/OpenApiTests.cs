@@ -96,6 +96,16 @@ public sealed class OpenApiTests
     }
 
     [Fact]
+    public async Task An_operation_of_the_application_stays_beside_one_of_the_node_at_the_same_path()
+    {
+        await using ShopNode node = await StartAsync(static app => app.MapPut("/consensus/status", static () => "closed"));
+
+        JsonElement path = (await DocumentAsync(node)).GetProperty("paths").GetProperty("/consensus/status");
+
+        Assert.Equal(["get", "put"], path.EnumerateObject().Select(static method => method.Name).Order());
+    }
+
+    [Fact]
     public async Task Each_case_of_a_union_requires_its_label()
     {
         await using ShopNode node = await ShopNode.StartAsync(
