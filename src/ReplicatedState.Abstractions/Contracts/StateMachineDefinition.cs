@@ -86,6 +86,25 @@ public sealed class StateMachineDefinition
         return since;
     }
 
+    /// <summary>
+    /// Whether a command can be decoded. If it can, the application's method threw one of this library's exceptions, which is a failure
+    /// like any other. At behaviour level 1, both cases halt the machine.
+    /// </summary>
+    internal bool IsUnderstood(in ReadOnlySequence<byte> command, int behaviorLevel)
+    {
+        if (behaviorLevel == BehaviorLevels.Oldest)
+            return false;
+        try
+        {
+            ValidateCommand(command, behaviorLevel);
+            return true;
+        }
+        catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)
+        {
+            return exception is UnknownCommandException { IsRetired: true };
+        }
+    }
+
     /// <summary>One invalid command makes the whole batch invalid.</summary>
     private static int ValidateBatch(ref MessagePackReader reader, Validator validate)
     {

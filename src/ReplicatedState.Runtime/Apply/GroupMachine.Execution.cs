@@ -134,24 +134,7 @@ public sealed partial class GroupMachine
         return true;
     }
 
-    /// <summary>
-    /// Whether the command can be decoded. If it can, the application's method threw one of this library's exceptions, which is a failure
-    /// like any other. At behaviour level 1, both cases halt the machine.
-    /// </summary>
-    private bool IsUnderstood(ReadOnlyMemory<byte> command)
-    {
-        if (InEffect.Level == BehaviorLevels.Oldest)
-            return false;
-        try
-        {
-            _definition.ValidateCommand(new ReadOnlySequence<byte>(command), InEffect.Level);
-            return true;
-        }
-        catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)
-        {
-            return exception is UnknownCommandException { IsRetired: true };
-        }
-    }
+    private bool IsUnderstood(ReadOnlyMemory<byte> command) => _definition.IsUnderstood(new(command), InEffect.Level);
 
     /// <summary>
     /// Versions and levels only go up: an activation that was overtaken by a higher one does nothing, and one that raises only the level

@@ -197,8 +197,17 @@ public sealed class SimulatedCluster<TMachine>
         }
     }
 
-    private static void OnThread(string name, Action work) =>
-        new Thread(() => work(), StackBytes) { Name = name, IsBackground = true }.Start();
+    private static void OnThread(string name, Action work)
+    {
+        new Thread(Run, StackBytes) { Name = name, IsBackground = true }.Start();
+
+        void Run()
+        {
+            // A client may begin before the first node has set the culture.
+            CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
+            work();
+        }
+    }
 
     private ClusterPlan Plan()
     {

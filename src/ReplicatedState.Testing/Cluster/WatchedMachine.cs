@@ -11,6 +11,7 @@ namespace ReplicatedState.Testing.Cluster;
 internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<WatchedMachine<TMachine>>
     where TMachine : class, IReplicatedStateMachine<TMachine>
 {
+    private static readonly StateMachineDefinition Definition = StateMachineDefinition.Of<TMachine>();
     private readonly TMachine _machine = TMachine.Create();
     private readonly ArrayBufferWriter<byte> _body = new();
 
@@ -47,7 +48,7 @@ internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<Watched
             _machine.Apply(ref command, context, ref writer);
             writer.Flush();
         }
-        catch (Exception e) when (e is not UnknownCommandException and not InvalidCommandException)
+        catch (Exception e) when (MachineReplica.IsFailure(e) || Definition.IsUnderstood(encoded, stamp.BehaviorLevel))
         {
             run.OnExecuted(stamp, caller, encoded, MachineReplica.OfException(e), _machine);
             throw;

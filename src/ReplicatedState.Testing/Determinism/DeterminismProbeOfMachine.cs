@@ -62,7 +62,7 @@ public sealed class DeterminismProbe<TMachine>
         var recording = new ProbeRecording(_definition);
         await calls((TClient)TMachine.CreateClient(new ProbeChannel(recording))).ConfigureAwait(false);
         recording.FireTimers();
-        ProbeCall[] recorded = [.. recording.Calls];
+        ProbeCall[] recorded = recording.Finish();
         if (recorded.Length == 0)
             throw new InvalidOperationException("The probe was given no calls, so it can't find anything.");
 

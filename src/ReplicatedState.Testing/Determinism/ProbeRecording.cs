@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using MessagePack;
 using ReplicatedState.Batches;
 using ReplicatedState.Testing.Replay;
@@ -9,16 +10,17 @@ namespace ReplicatedState.Testing.Determinism;
 /// <param name="behaviorLevel">The behaviour level under which commands are executed.</param>
 internal sealed class ProbeRecording(StateMachineDefinition definition, int behaviorLevel = BehaviorLevels.Newest)
 {
+    /// <summary>Limits the timers that are fired after the last call, because a machine may always set another one.</summary>
+    public const int FiredAtEndMax = 1_000;
+
     private const long BeginMs = VirtualClock.StartWallMs;
     private const int StepMs = 1_234;
-    private const int FiredAtEndMax = 1_000;
     private readonly Lock _gate = new();
     private readonly ProbeReplay _replay = new(definition) { FindsFaults = true };
     private readonly List<ProbeCall> _calls = [];
     private readonly Dictionary<string, InMemoryReply> _keyed = [];
     private long _nowMs = BeginMs;
-
-    public IReadOnlyList<ProbeCall> Calls => _calls;
+    private ExceptionDispatchInfo? _fault;
 
     /// <summary>Whether a repeated idempotency key is executed again, as in the golden files of earlier releases.</summary>
     public bool IgnoresKeys { get; init; }
@@ -26,14 +28,22 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
     /// <summary>Whether a command was executed under an idempotency key.</summary>
     public bool HasKeys => _keyed.Count > 0;
 
-    /// <summary>
-    /// Fires the timers that are still set, and those that they set in turn, so that the commands of timers are probed too. There is a
-    /// limit, because a machine may always set another one.
-    /// </summary>
+    /// <summary>Returns the calls, or throws the first fault of the machine again, because the caller's code may have caught it.</summary>
+    public ProbeCall[] Finish()
+    {
+        lock (_gate)
+        {
+            _fault?.Throw();
+            return [.. _calls];
+        }
+    }
+
+    /// <summary>Fires the timers that are still set, and those that they set in turn, so that their commands are probed too.</summary>
     public void FireTimers()
     {
         lock (_gate)
         {
+            _fault?.Throw();
             for (int fired = 0; fired < FiredAtEndMax && _replay.Timers.NextDueMs != long.MaxValue; fired++)
             {
                 _nowMs = Math.Max(_nowMs, _replay.Timers.NextDueMs);
@@ -104,8 +114,16 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
     private ProbeOutcome Record(byte[] payload, bool isQuery, bool inPages, TimerId? timer)
     {
         CommandStamp stamp = StampOf((ulong)_calls.Count + 1, _nowMs, timer, definition.Manifest.Version, behaviorLevel);
-        ProbeOutcome outcome = _replay.Execute(payload, isQuery, inPages, stamp);
-        _calls.Add(new ProbeCall(isQuery, inPages, payload, stamp, outcome));
-        return outcome;
+        try
+        {
+            ProbeOutcome outcome = _replay.Execute(payload, isQuery, inPages, stamp);
+            _calls.Add(new ProbeCall(isQuery, inPages, payload, stamp, outcome));
+            return outcome;
+        }
+        catch (Exception fault) when (MachineReplica.IsFailure(fault))
+        {
+            _fault ??= ExceptionDispatchInfo.Capture(fault);
+            throw;
+        }
     }
 }

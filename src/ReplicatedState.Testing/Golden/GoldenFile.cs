@@ -10,9 +10,13 @@ namespace ReplicatedState.Testing.Golden;
 internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCommand> Commands, byte[] Snapshot, UInt128 StateHash)
 {
     private const string KeysLine = "keys once";
+    private const string Timers = "timers";
 
     /// <summary>The hash of the events and timers after each command; null in a file of a release that didn't write it.</summary>
     public UInt128? EffectsHash { get; init; }
+
+    /// <summary>The hash of what the timers do that are set at the end; null without any, and in a file of an earlier release.</summary>
+    public UInt128? TimersHash { get; init; }
 
     /// <summary>Whether its calls have idempotency keys that were honoured. Earlier releases recorded each repetition.</summary>
     public bool SkipsRepeatedKeys { get; init; }
@@ -64,6 +68,8 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
         text.Append(CultureInfo.InvariantCulture, $"state {StateHash:X32}\n");
         if (EffectsHash is { } effects)
             text.Append(CultureInfo.InvariantCulture, $"effects {effects:X32}\n");
+        if (TimersHash is { } timers)
+            text.Append(CultureInfo.InvariantCulture, $"{Timers} {timers:X32}\n");
         if (SkipsRepeatedKeys)
             text.Append(KeysLine).Append('\n');
         foreach (GoldenMigration migration in Migrations)
@@ -94,7 +100,9 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
 
         if (StateHash != other.StateHash)
             return "the commands lead to another state";
-        return EffectsHash is null || EffectsHash == other.EffectsHash ? null : "the commands emit other events or set other timers";
+        if (EffectsHash is not null && EffectsHash != other.EffectsHash)
+            return "the commands emit other events or set other timers";
+        return TimersHash is null || TimersHash == other.TimersHash ? null : "the timers that the commands leave have other effects";
     }
 
     private static GoldenFile Parse(string[] lines)
@@ -117,11 +125,13 @@ internal sealed record GoldenFile(int Version, int Level, IReadOnlyList<GoldenCo
 
         byte[] snapshot = Convert.FromHexString(After("snapshot", lines[at]));
         string[] rest = [.. lines.Skip(at + 3).Select(static line => line.Trim())];
+        string? timers = Array.Find(rest, static line => line.StartsWith(Timers, StringComparison.Ordinal));
         return new GoldenFile(version, level, commands, snapshot, HashAfter("state", lines[at + 1]))
         {
             EffectsHash = string.IsNullOrWhiteSpace(lines.ElementAtOrDefault(at + 2)) ? null : HashAfter("effects", lines[at + 2]),
+            TimersHash = timers is null ? null : HashAfter(Timers, timers),
             SkipsRepeatedKeys = rest.Contains(KeysLine),
-            Migrations = [.. rest.Except(["", KeysLine]).Select(ParseMigration)],
+            Migrations = [.. rest.Except(["", KeysLine, timers ?? ""]).Select(ParseMigration)],
         };
     }
 

@@ -4,6 +4,7 @@ using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Testing.Determinism;
 using ReplicatedState.Testing.Golden;
 using ReplicatedState.Testing.Replay;
+using ReplicatedState.Timers;
 
 namespace ReplicatedState.Testing;
 
@@ -47,7 +48,7 @@ public sealed class GoldenFiles<TMachine>
         int level = kept?.Level ?? BehaviorLevels.Newest;
         var recording = new ProbeRecording(_definition, level) { IgnoresKeys = kept is { SkipsRepeatedKeys: false } };
         await calls((TClient)TMachine.CreateClient(new ProbeChannel(recording))).ConfigureAwait(false);
-        GoldenFile written = Record(recording.Calls, level);
+        GoldenFile written = Record(recording.Finish(), level);
         if (writes)
         {
             written = written with { SkipsRepeatedKeys = recording.HasKeys, Migrations = MigrateOlderFiles() };
@@ -152,6 +153,7 @@ public sealed class GoldenFiles<TMachine>
         return new GoldenFile(version, level, commands, bytes.WrittenSpan.ToArray(), machine.ComputeStateHash(version))
         {
             EffectsHash = effects,
+            TimersHash = HashOfTimers(commands, version, level),
         };
     }
 
@@ -170,6 +172,8 @@ public sealed class GoldenFiles<TMachine>
             return "its commands lead to another state than they did";
         if (file.EffectsHash is { } kept && kept != effects)
             return "its commands emit other events or set other timers than they did";
+        if (file.TimersHash is { } fired && fired != HashOfTimers(file.Commands, file.Version, file.Level))
+            return "the timers that its commands leave have other effects than they had";
         IStateMachine restored = _definition.Create();
         var reader = new MessagePackReader(file.Snapshot);
         restored.ReadSnapshot(ref reader, file.Version);
@@ -178,6 +182,25 @@ public sealed class GoldenFiles<TMachine>
         return Migrated(lived, file) == Migrated(restored, file)
             ? null
             : "its commands and its snapshot lead to different states of the present version";
+    }
+
+    /// <summary>Fires the timers that the commands leave; null if there are none. Snapshot and migrations keep them unfired.</summary>
+    private UInt128? HashOfTimers(IReadOnlyList<GoldenCommand> commands, int version, int level)
+    {
+        MachineReplica replica = Execute(commands, version, level, out _, out _);
+        if (replica.Timers.NextDueMs == long.MaxValue)
+            return null;
+        (ulong index, long nowMs) = (commands[^1].Index, commands[^1].NowMs);
+        UInt128 effects = 0;
+        for (int fired = 0; fired < ProbeRecording.FiredAtEndMax && replica.Timers.NextDueMs != long.MaxValue; fired++)
+        {
+            nowMs = Math.Max(nowMs, replica.Timers.NextDueMs);
+            ScheduledCall due = replica.Timers.NextDue(nowMs, replica.Timers.LastId)!;
+            replica.Apply(due.Command.ToArray(), ProbeRecording.StampOf(++index, nowMs, new TimerId(due.Id), version, level));
+            effects = (effects * 31) + replica.ComputeEffectsHash();
+        }
+
+        return replica.Machine.ComputeStateHash(version) ^ effects;
     }
 
     private UInt128 Migrated(IStateMachine machine, GoldenFile from)

@@ -39,7 +39,9 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
                 $"timer {timer.Value} fired at {stamp.Index}, and {(call is null ? "isn't set any more, or never was" : "is due later")}"));
         _context.Begin(stamp);
         RecordedReply reply = Reply(
-            (ref MessagePackReader reader, ref MessagePackWriter writer) => Machine.Apply(ref reader, _context, ref writer), command);
+            (ref MessagePackReader reader, ref MessagePackWriter writer) => Machine.Apply(ref reader, _context, ref writer),
+            command,
+            isCommand: true);
         LastEvents = reply.Status == ReplyStatus.Ok ? Effects.Events.Emitted.ToArray() : [];
         if (reply.Status == ReplyStatus.Ok)
             Effects.Commit(stamp.Index, stamp.Now.ToUnixTimeMilliseconds());
@@ -108,15 +110,15 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
         return XxHash128.HashToUInt128(effects.WrittenSpan);
     }
 
-    /// <summary>
-    /// The reply for an exception that the machine itself threw. Exceptions about the call's encoding have no reply; the callers don't
-    /// catch them.
-    /// </summary>
+    /// <summary>False for an exception that may be about the call's encoding. Those have no reply.</summary>
+    public static bool IsFailure(Exception exception) => exception is not (UnknownCommandException or InvalidCommandException);
+
+    /// <summary>The reply for an exception that the machine itself threw.</summary>
     public static RecordedReply OfException(Exception exception) => exception is CommandRejectedException rejection
         ? new RecordedReply(ReplyStatus.Rejected, rejection.RejectionCode, rejection.Message, default)
         : new RecordedReply(ReplyStatus.Failed, exception.GetType().ToString(), null, default);
 
-    private RecordedReply Reply(Execution execute, ReadOnlyMemory<byte> call)
+    private RecordedReply Reply(Execution execute, ReadOnlyMemory<byte> call, bool isCommand = false)
     {
         var body = new ArrayBufferWriter<byte>();
         LastException = null;
@@ -128,7 +130,7 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
             writer.Flush();
             return new RecordedReply(ReplyStatus.Ok, null, null, body.WrittenMemory);
         }
-        catch (Exception e) when (e is not UnknownCommandException and not InvalidCommandException)
+        catch (Exception e) when (IsFailure(e) || (isCommand && definition.IsUnderstood(new(call), _context.BehaviorLevel)))
         {
             LastException = e;
             return OfException(e);

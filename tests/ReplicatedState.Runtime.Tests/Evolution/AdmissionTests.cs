@@ -68,7 +68,7 @@ public sealed class AdmissionTests
         var recording = new ProbeRecording(Newest);
         ValueTask<int> answer = call(new Third.LedgerClient(new ProbeChannel(recording)));
         Assert.True(answer.IsCompletedSuccessfully);
-        byte[] sent = recording.Calls.Single().Payload;
+        byte[] sent = recording.Finish().Single().Payload;
         return (new MessagePackReader(sent).ReadArrayHeader() - 1, Newest.ValidateCommand(new ReadOnlySequence<byte>(sent)));
     }
 

@@ -22,6 +22,26 @@ public sealed class GoldenEffectsTests
     public void A_changed_event_fails_the_check() => AssertFails(GoldenFiles.Of<LouderReminders>(Folder).AssertUnderstood);
 
     [Fact]
+    public async Task A_changed_command_of_a_timer_that_is_due_after_the_last_call_fails_the_check()
+    {
+        string folder = Directory.CreateTempSubdirectory("golden-").FullName;
+        try
+        {
+            await new GoldenFiles<Reminders>(folder) { Writes = true }.KeepAsync("set", (IRemindersClient r) => r.SetAsync().AsTask());
+            var changed = new GoldenFiles<ResettingReminders>(folder) { Writes = false };
+
+            Assert.Single(GoldenFiles.Of<Reminders>(folder).AssertUnderstood());
+            Assert.Contains("leave have other effects", Assert.Throws<GoldenFileException>(changed.AssertUnderstood).Message);
+            Assert.Contains("leave have other effects", (await Assert.ThrowsAsync<GoldenFileException>(() =>
+                changed.KeepAsync("set", (IResettingRemindersClient r) => r.SetAsync().AsTask()))).Message);
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    [Fact]
     public async Task Files_are_checked_in_the_culture_of_a_node()
     {
         var foreign = (CultureInfo)CultureInfo.InvariantCulture.Clone();
@@ -89,6 +109,23 @@ public sealed partial class LouderReminders
 
     [Command]
     public void Ring() => _set--;
+}
+
+[ReplicatedStateMachine("reminders")]
+[Emits<int>(Name = "Set")]
+public sealed partial class ResettingReminders
+{
+    [State] private int _set;
+
+    [Command]
+    public void Set(CommandContext context)
+    {
+        context.Schedule(TimeSpan.FromHours(1), ResettingRemindersCommands.Ring());
+        context.Emit(++_set);
+    }
+
+    [Command]
+    public void Ring() => _set = -1;
 }
 
 [ReplicatedStateMachine("prices")]

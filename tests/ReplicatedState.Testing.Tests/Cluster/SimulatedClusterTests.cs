@@ -1,3 +1,4 @@
+using System.Globalization;
 using ReplicatedState.Testing.Tests.Machines;
 
 namespace ReplicatedState.Testing.Tests.Cluster;
@@ -36,6 +37,29 @@ public sealed class SimulatedClusterTests
                 Enumerable.Range(0, call.Number == 1 ? 16 : 1).Select(_ => printer.PrintAsync().AsTask())));
 
         Assert.Equal(await cluster.RunAsync(1), await cluster.RunAsync(1));
+    }
+
+    [Fact]
+    public async Task Clients_run_in_the_invariant_culture_from_their_first_call()
+    {
+        var foreign = (CultureInfo)CultureInfo.InvariantCulture.Clone();
+        foreign.NumberFormat.NumberDecimalSeparator = ",";
+        CultureInfo.CurrentCulture = foreign;
+
+        await SimulatedCluster.Of<Purse>().Faults(Faults.None).Clients(8, async (IPurseClient purse, SimulatedCall call) =>
+        {
+            Assert.Equal(".", CultureInfo.CurrentCulture.NumberFormat.NumberDecimalSeparator);
+            await purse.AllAsync();
+        }).RunAsync(SimulatedCluster.Seeds(1, 3));
+    }
+
+    [Fact]
+    public async Task A_command_that_throws_an_exception_of_the_library_is_in_the_log()
+    {
+        ClusterRun run = await SimulatedCluster.Of<Purse>().Faults(Faults.None).Clients(1, (IPurseClient purse, SimulatedCall call) =>
+            Assert.ThrowsAsync<CommandFailedException>(() => purse.ForgeAsync().AsTask())).RunAsync(1);
+
+        Assert.InRange(run.Answered, 1, run.Calls);
     }
 
     [Fact]

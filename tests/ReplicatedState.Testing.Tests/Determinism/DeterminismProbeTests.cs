@@ -172,6 +172,23 @@ public sealed class DeterminismProbeTests
     }
 
     [Fact]
+    public async Task A_fault_is_reported_although_the_calls_catch_it()
+    {
+        NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>
+            DeterminismProbe.Of<HaltHazard>().RunAsync((IHaltHazardClient machine) =>
+                Assert.ThrowsAnyAsync<Exception>(() => machine.RingAsync().AsTask())));
+        Assert.Contains("which halts a replica", Assert.Single(found.Differences));
+    }
+
+    [Fact]
+    public async Task A_command_that_throws_an_exception_of_the_library_fails_as_on_a_node()
+    {
+        DeterminismReport report = await DeterminismProbe.Of<Purse>().WithoutProcesses().RunAsync((IPurseClient purse) =>
+            Assert.ThrowsAsync<CommandFailedException>(() => purse.ForgeAsync().AsTask()));
+        Assert.Equal(1, report.Commands);
+    }
+
+    [Fact]
     public async Task Without_extra_processes_the_other_comparisons_still_run()
     {
         DeterminismReport report = await DeterminismProbe.Of<HashHazard>()

@@ -21,6 +21,9 @@ public sealed partial class Purse
     [Command]
     public void Steal(string from) => _coins[from]--;
 
+    [Command]
+    public void Forge() => throw new InvalidCommandException($"The {_coins.Count} purses get no new coins.");
+
     [Query]
     public long CoinsOf(string name) => _coins[name];
 
