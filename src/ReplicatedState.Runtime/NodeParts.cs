@@ -29,6 +29,7 @@ internal sealed class NodeParts
     private readonly NodeServices _services;
     private readonly DataDirectory _directory;
     private readonly ILogStore _store;
+    private readonly SnapshotStore _files;
     private readonly LogFetcher _fetcher;
     private readonly SnapshotWorker _snapshots;
     private readonly SpaceWatch _spaceWatch;
@@ -84,7 +85,7 @@ internal sealed class NodeParts
         };
         ClientAddresses = new ClientAddresses(handshake, View);
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
-        var files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
+        SnapshotStore files = _files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
         var lostEntries = new LostEntriesGuard(Node, View, distrust, queue);
         _spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
         if (noRoom is not null)
@@ -185,7 +186,7 @@ internal sealed class NodeParts
 
     public DataProtection Protection { get; }
 
-    public NodeData Data => new(Groups, Machines, _store);
+    public NodeData Data => new(Groups, Machines, _store, _files);
 
     public ShardSet Shards { get; }
 

@@ -227,6 +227,9 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
 
     internal NodeParts RunningParts => _parts is { Node.IsStopped: false } parts ? parts : throw new NodeStoppedException(StopSentence);
 
+    /// <summary>What an operator can read of the node's data; null before the start.</summary>
+    internal NodeData? Data => _parts?.Data;
+
     private ILogger Logger => new NodeScopeLogger(_services.Loggers.CreateLogger("ReplicatedState.Node"), _options);
 
     private EncryptionLog EncryptionLog => new(Logger);

@@ -1,9 +1,10 @@
-using System.Globalization;
 using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.AspNetCore.Administration;
@@ -12,7 +13,7 @@ namespace ReplicatedState.AspNetCore.Administration;
 /// Changes the cluster, whichever node leads. Each method returns when the change is done and this node knows it, so that the next question
 /// to this node shows it.
 /// </summary>
-internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster, CallMachines machines, NodeConfiguration configuration)
+internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster, CallMachines machines)
 {
     /// <summary>How long a change may take before its caller is told that it goes on.</summary>
     public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
@@ -20,7 +21,6 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     /// <summary>The same for a snapshot, which takes as long as the state is large.</summary>
     public static readonly TimeSpan SnapshotTimeout = TimeSpan.FromMinutes(5);
 
-    private const int HashBytes = 32;
     private static readonly TimeSpan LearnTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(20);
 
@@ -75,9 +75,16 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     {
         string? name = NameOf(group);
         ulong index = await Within(timeout).TakeSnapshotAsync(name, cancellationToken).ConfigureAwait(false);
-        uint id = cluster.Find(node.Status, name)?.Group.Value ?? 0;
-        FileInfo? file = DataSizes.Measure(configuration.Options.Storage.Path).Newest.GetValueOrDefault(id);
-        return file is null ? new SnapshotInfo { Index = index } : Describe(file, index);
+        if (cluster.Find(node.Status, name) is not { } taken || node.Data?.FindSnapshot(taken.Group, index) is not var (path, hash))
+            return new SnapshotInfo { Index = index };
+        LogPosition position = SnapshotStore.PositionOf(Path.GetFileName(path)).GetValueOrDefault();
+        return new SnapshotInfo
+        {
+            Index = position.Index,
+            Term = position.Term,
+            Size = DataSizes.LengthOf(new FileInfo(path)),
+            Checksum = Convert.ToHexStringLower(hash),
+        };
     }
 
     /// <summary>
@@ -96,28 +103,4 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     }
 
     private bool Votes(string name) => cluster.Find(name) is { Role: not "learner" };
-
-    /// <summary>A snapshot's name has its term and index, and its last bytes are the hash of its content.</summary>
-    private static SnapshotInfo Describe(FileInfo file, ulong index)
-    {
-        string[] position = Path.GetFileNameWithoutExtension(file.Name).Split('-');
-        try
-        {
-            using FileStream content = file.OpenRead();
-            byte[] hash = new byte[HashBytes];
-            content.Seek(-HashBytes, SeekOrigin.End);
-            content.ReadExactly(hash);
-            return new SnapshotInfo
-            {
-                Index = ulong.Parse(position[^1], NumberStyles.None, CultureInfo.InvariantCulture),
-                Term = ulong.Parse(position[0], NumberStyles.None, CultureInfo.InvariantCulture),
-                Size = content.Length,
-                Checksum = Convert.ToHexStringLower(hash),
-            };
-        }
-        catch (IOException)
-        {
-            return new SnapshotInfo { Index = index }; // a newer snapshot has replaced the file meanwhile
-        }
-    }
 }

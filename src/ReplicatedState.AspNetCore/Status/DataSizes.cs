@@ -1,4 +1,5 @@
 using System.Globalization;
+using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.AspNetCore.Status;
 
@@ -16,9 +17,10 @@ internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDic
     {
         FileInfo[] snapshots = Files(Path.Combine(path, "snap"));
         var newest = new Dictionary<uint, FileInfo>();
-        foreach (FileInfo file in snapshots.Where(static file => file.Extension == ".snap").OrderBy(static file => file.LastWriteTimeUtc))
+        foreach (FileInfo file in snapshots.OrderBy(static file => SnapshotStore.PositionOf(file.Name)?.Index))
         {
-            if (uint.TryParse(file.Directory?.Name, NumberStyles.None, CultureInfo.InvariantCulture, out uint group))
+            if (SnapshotStore.PositionOf(file.Name) is not null
+                && uint.TryParse(file.Directory?.Name, NumberStyles.None, CultureInfo.InvariantCulture, out uint group))
                 newest[group] = file;
         }
 

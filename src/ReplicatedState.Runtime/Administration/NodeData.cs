@@ -7,11 +7,26 @@ using ReplicatedState.Runtime.SystemGroup;
 
 namespace ReplicatedState.Runtime.Administration;
 
-/// <summary>Reads the log and the command counts of a running node for an operator. Any thread.</summary>
-internal sealed class NodeData(GroupDirectory replicas, MachineCatalog machines, ILogStore store)
+/// <summary>Reads the log, the snapshots and the command counts of a running node for an operator. Any thread.</summary>
+internal sealed class NodeData(GroupDirectory replicas, MachineCatalog machines, ILogStore store, SnapshotStore snapshots)
 {
     /// <summary>The commands of a group's machine with their counts; empty if the node doesn't run the machine.</summary>
     public IReadOnlyList<CommandCount> CountCommands(string group) => replicas.Find(group)?.Parts.Machines?.Counts.Read() ?? [];
+
+    /// <summary>The snapshot at an index, or its successor, with the hash in its footer; null if it can't be read.</summary>
+    public (string Path, byte[] Sha256)? FindSnapshot(GroupId group, ulong index)
+    {
+        try
+        {
+            using IStorageFile file = snapshots.OpenFrom(group, index);
+            byte[] hash = new byte[SnapshotFileFormat.Sha256Bytes];
+            return file.Length >= hash.Length && file.Read(file.Length - hash.Length, hash) == hash.Length ? (file.Path, hash) : null;
+        }
+        catch (Exception e) when (e is InvalidSnapshotException or StorageFailedException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>See <see cref="ClusterAdmin.ReadLog"/>.</summary>
     public LogPage ReadLog(string? group, ulong? from, int count, bool withArguments)

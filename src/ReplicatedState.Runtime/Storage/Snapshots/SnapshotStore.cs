@@ -218,6 +218,19 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         return [.. Files(group, AsideSuffix).Select(static file => file.Path)];
     }
 
+    /// <summary>The position in a file's name; null for a file of another kind.</summary>
+    internal static LogPosition? PositionOf(string name, string suffix = SnapshotSuffix)
+    {
+        string stem = suffix == SnapshotSuffix ? Path.GetFileNameWithoutExtension(name) : name.Split('.')[0];
+        int dash = stem.IndexOf('-', StringComparison.Ordinal);
+        return name.EndsWith(suffix, StringComparison.Ordinal)
+            && dash > 0
+            && ulong.TryParse(stem.AsSpan(0, dash), NumberStyles.None, CultureInfo.InvariantCulture, out ulong term)
+            && ulong.TryParse(stem.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ulong index)
+                ? new LogPosition(index, term)
+                : null;
+    }
+
     private bool FitsLog(GroupId group, LogPosition known) => known.Index == 0 || disk.FileExists(PathOf(group, known));
 
     private void Delete(GroupId group, IReadOnlyCollection<string> paths)
@@ -243,13 +256,8 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     {
         foreach (string name in disk.ListFiles(DirectoryOf(group)))
         {
-            string stem = suffix == SnapshotSuffix ? Path.GetFileNameWithoutExtension(name) : name.Split('.')[0];
-            int dash = stem.IndexOf('-', StringComparison.Ordinal);
-            if (name.EndsWith(suffix, StringComparison.Ordinal)
-                && dash > 0
-                && ulong.TryParse(stem.AsSpan(0, dash), NumberStyles.None, CultureInfo.InvariantCulture, out ulong term)
-                && ulong.TryParse(stem.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ulong index))
-                yield return (new LogPosition(index, term), Path.Combine(DirectoryOf(group), name));
+            if (PositionOf(name, suffix) is { } position)
+                yield return (position, Path.Combine(DirectoryOf(group), name));
         }
     }
 

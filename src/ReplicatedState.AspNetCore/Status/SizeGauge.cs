@@ -1,0 +1,28 @@
+namespace ReplicatedState.AspNetCore.Status;
+
+/// <summary>Measures the node's files for a status, which matters most when the disk hangs. Safe for concurrent use.</summary>
+internal sealed class SizeGauge(Func<DataSizes> measure, TimeProvider time)
+{
+    /// <summary>Well below the time for which rsctl waits for a status.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    private volatile DataSizes _last = new(0, 0, new Dictionary<uint, FileInfo>());
+    private volatile Task _overdue = Task.CompletedTask;
+
+    /// <summary>The current sizes; the last known ones while a measurement is overdue, so that no further threads get stuck.</summary>
+    public async Task<DataSizes> MeasureAsync()
+    {
+        if (!_overdue.IsCompleted)
+            return _last;
+        Task<DataSizes> measuring = Task.Run(() => _last = measure());
+        try
+        {
+            return await measuring.WaitAsync(Patience, time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            _overdue = measuring;
+            return _last;
+        }
+    }
+}
