@@ -17,6 +17,9 @@ internal static class ConsensusConfigurationReader
     public static bool Read(IConfiguration configuration, ConsensusOptions into, ConfigurationReport report)
     {
         var effective = new Dictionary<string, ConfiguredValue>();
+
+        // Only the last replacement counts, because a host adds the command line twice.
+        var replaced = new Dictionary<string, (ConfiguredValue Earlier, ConfiguredValue Last)>();
         var peers = new PeerListReader(report);
         foreach (IReadOnlyList<ConfiguredValue> layer in ConfigurationLayers.Read(configuration))
         {
@@ -29,7 +32,7 @@ internal static class ConsensusConfigurationReader
                         $"'{value.WrittenPath}' is set twice in {value.Origin}, to '{SecretKeys.Show(seen[value.NormalizedPath])}' and "
                         + $"to '{SecretKeys.Show(value)}'");
                 if (effective.TryGetValue(value.NormalizedPath, out ConfiguredValue? earlier))
-                    WarnOfHidingVariable(earlier, value, report);
+                    replaced[value.NormalizedPath] = (earlier, value);
                 if (KeyName.Normalize(value.Segments[0]) == PeersPath)
                     peers.Add(value);
                 else
@@ -37,6 +40,8 @@ internal static class ConsensusConfigurationReader
             }
         }
 
+        foreach ((ConfiguredValue earlier, ConfiguredValue last) in replaced.Values)
+            WarnOfHidingVariable(earlier, last, report);
         peers.Finish(into);
         foreach (ConfiguredValue value in effective.Values)
             Apply(value, into, report);

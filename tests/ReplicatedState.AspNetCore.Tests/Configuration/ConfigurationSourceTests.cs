@@ -138,13 +138,21 @@ public sealed class ConfigurationSourceTests
         Assert.Equal(warnings, configured.Report.Warnings.Count(static warning => warning.Contains("says '/volume', and is ignored")));
     }
 
-    [Fact]
-    public void A_variable_that_hides_the_command_line_gets_a_warning() => Assert.Contains(
-        Configured.From(new ConfigurationBuilder()
-            .AddCommandLine(["--consensus:storage:path=/restore"])
+    [Theory]
+    [InlineData(false, "/data", 1)]
+    [InlineData(true, "/restore", 0)]
+    public void A_variable_gets_a_warning_only_if_it_hides_the_command_line(bool isCommandLineLast, string path, int warnings)
+    {
+        string[] arguments = ["--consensus:storage:path=/restore"];
+        Configured configured = Configured.From(new ConfigurationBuilder()
+            .AddCommandLine(arguments)
             .Add(new ConsensusEnvironment(new Dictionary<string, string> { ["CONSENSUS_STORAGE_PATH"] = "/data" }))
-            .Build()).Report.Warnings,
-        static warning => warning.Contains("the command line says '/restore', and is ignored, because CONSENSUS_… says '/data'"));
+            .AddCommandLine(isCommandLineLast ? arguments : [])
+            .Build());
+
+        Assert.Equal(path, configured.Options.Storage.Path);
+        Assert.Equal(warnings, configured.Report.Warnings.Count(static warning => warning.Contains("the command line says '/restore'")));
+    }
 
     [Theory]
     [InlineData("n1=h1:7001;n2=h2:7002;n3=h3:7003")]
