@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using MessagePack;
 using ReplicatedState.Batches;
 using ReplicatedState.Testing.Replay;
+using ReplicatedState.Timers;
 
 namespace ReplicatedState.Testing.Determinism;
 
@@ -10,11 +11,10 @@ namespace ReplicatedState.Testing.Determinism;
 /// <param name="behaviorLevel">The behaviour level under which commands are executed.</param>
 internal sealed class ProbeRecording(StateMachineDefinition definition, int behaviorLevel = BehaviorLevels.Newest)
 {
-    /// <summary>Limits the timers that are fired after the last call, because a machine may always set another one.</summary>
-    public const int FiredAtEndMax = 1_000;
-
     private const long BeginMs = VirtualClock.StartWallMs;
     private const int StepMs = 1_234;
+    private const int FiredAtEndMax = 1_000;
+    private static readonly long EndMs = new DateTimeOffset(9000, 1, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeMilliseconds();
     private readonly Lock _gate = new();
     private readonly ProbeReplay _replay = new(definition) { FindsFaults = true };
     private readonly List<ProbeCall> _calls = [];
@@ -44,13 +44,16 @@ internal sealed class ProbeRecording(StateMachineDefinition definition, int beha
         lock (_gate)
         {
             _fault?.Throw();
-            for (int fired = 0; fired < FiredAtEndMax && _replay.Timers.NextDueMs != long.MaxValue; fired++)
+            for (int fired = 0; FiresAnother(fired, _replay.Timers); fired++)
             {
                 _nowMs = Math.Max(_nowMs, _replay.Timers.NextDueMs);
                 FireDue();
             }
         }
     }
+
+    /// <summary>Limits the timers that fire after the last call. A machine may always set another one, also beyond the calendar.</summary>
+    public static bool FiresAnother(int fired, TimerQueue timers) => fired < FiredAtEndMax && timers.NextDueMs < EndMs;
 
     /// <summary>The context of the call with this number, which is the same in every recording.</summary>
     public static CommandStamp StampOf(ulong index, long nowMs, TimerId? timer, int machineVersion, int behaviorLevel)

@@ -49,6 +49,8 @@ public sealed class GoldenFiles<TMachine>
         var recording = new ProbeRecording(_definition, level) { IgnoresKeys = kept is { SkipsRepeatedKeys: false } };
         await calls((TClient)TMachine.CreateClient(new ProbeChannel(recording))).ConfigureAwait(false);
         GoldenFile written = Record(recording.Finish(), level);
+        if (writes || kept?.TimersHash is not null)
+            written = written with { TimersHash = HashOfTimers(written) };
         if (writes)
         {
             written = written with { SkipsRepeatedKeys = recording.HasKeys, Migrations = MigrateOlderFiles() };
@@ -153,7 +155,6 @@ public sealed class GoldenFiles<TMachine>
         return new GoldenFile(version, level, commands, bytes.WrittenSpan.ToArray(), machine.ComputeStateHash(version))
         {
             EffectsHash = effects,
-            TimersHash = HashOfTimers(commands, version, level),
         };
     }
 
@@ -172,7 +173,7 @@ public sealed class GoldenFiles<TMachine>
             return "its commands lead to another state than they did";
         if (file.EffectsHash is { } kept && kept != effects)
             return "its commands emit other events or set other timers than they did";
-        if (file.TimersHash is { } fired && fired != HashOfTimers(file.Commands, file.Version, file.Level))
+        if (file.TimersHash is { } fired && fired != HashOfTimers(file))
             return "the timers that its commands leave have other effects than they had";
         IStateMachine restored = _definition.Create();
         var reader = new MessagePackReader(file.Snapshot);
@@ -185,14 +186,16 @@ public sealed class GoldenFiles<TMachine>
     }
 
     /// <summary>Fires the timers that the commands leave; null if there are none. Snapshot and migrations keep them unfired.</summary>
-    private UInt128? HashOfTimers(IReadOnlyList<GoldenCommand> commands, int version, int level)
+    private UInt128? HashOfTimers(GoldenFile file)
     {
+        using InvariantCultureScope culture = InvariantCultureScope.Enter();
+        (int version, int level, IReadOnlyList<GoldenCommand> commands, _, _) = file;
         MachineReplica replica = Execute(commands, version, level, out _, out _);
         if (replica.Timers.NextDueMs == long.MaxValue)
             return null;
         (ulong index, long nowMs) = (commands[^1].Index, commands[^1].NowMs);
         UInt128 effects = 0;
-        for (int fired = 0; fired < ProbeRecording.FiredAtEndMax && replica.Timers.NextDueMs != long.MaxValue; fired++)
+        for (int fired = 0; ProbeRecording.FiresAnother(fired, replica.Timers); fired++)
         {
             nowMs = Math.Max(nowMs, replica.Timers.NextDueMs);
             ScheduledCall due = replica.Timers.NextDue(nowMs, replica.Timers.LastId)!;

@@ -172,6 +172,14 @@ public sealed class DeterminismProbeTests
     }
 
     [Fact]
+    public async Task A_timer_that_repeats_every_twenty_years_fires_until_the_calendar_ends()
+    {
+        DeterminismReport report =
+            await DeterminismProbe.Of<Alarms>().WithoutProcesses().RunAsync((IAlarmsClient alarms) => alarms.RepeatAsync(7305).AsTask());
+        Assert.InRange(report.Commands, 300, 400);
+    }
+
+    [Fact]
     public async Task A_fault_is_reported_although_the_calls_catch_it()
     {
         NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>

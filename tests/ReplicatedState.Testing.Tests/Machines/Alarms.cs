@@ -40,6 +40,9 @@ public sealed partial class Alarms
             _wrong++;
     }
 
+    [Command]
+    public void Repeat(int days, CommandContext context) => context.Schedule(TimeSpan.FromDays(days), AlarmsCommands.Repeat(days));
+
     [Query]
     public bool HasRung(string name) => _rung.Contains(name);
 }
