@@ -64,13 +64,13 @@ internal sealed class ClusterReader(ReplicatedNode node, CallMachines machines, 
     /// <summary>Who leads a group, from a status that may be older than the node's.</summary>
     public static LeadershipInfo LeadershipOf(NodeStatus status, GroupStatus? group)
     {
-        string? http = status.Members.FirstOrDefault(member => member.Id == group?.Leader)?.HttpAddress;
+        MemberStatus? leader = status.Members.FirstOrDefault(member => member.Id == group?.Leader);
         return new LeadershipInfo
         {
             Group = group?.Name,
-            LeaderId = group?.LeaderName,
-            LeaderAddress = group?.LeaderAddress,
-            LeaderHttpAddress = string.IsNullOrEmpty(http) ? null : http,
+            LeaderId = group?.LeaderName ?? leader?.Name,
+            LeaderAddress = group?.LeaderAddress ?? leader?.PeerAddress,
+            LeaderHttpAddress = leader?.HttpAddress is { Length: > 0 } http ? http : null,
             IsLeader = group is { Role: RaftRole.Leader, IsInQuarantine: false } && GroupSelection.IsActive(status, group),
             CurrentRole = group is null ? "none" : GroupSelection.Lower(group.Role),
             Term = group?.Term ?? 0,

@@ -41,6 +41,7 @@ internal sealed class ClusterFeed : IHostedService
         node.LeadershipChanged += group => Tell(_ofLeadership, () => ClusterReader.LeadershipOf(node.LastStatusOf(group.Group), group));
         node.LeadershipChanged += group => events.OnChanged(() => node.LastStatusOf(group.Group));
         node.RecordsChanged += () => TellOfMembers(node);
+        node.RecordsChanged += () => TellOfLeaderNames(node);
         node.RecordsChanged += () => events.OnChanged(() => node.LastStatus);
         node.ConfigurationChanged += group =>
         {
@@ -133,6 +134,19 @@ internal sealed class ClusterFeed : IHostedService
             && status.Groups is [{ Leader.IsNone: true } own]
             && own.Applied >= Math.Max(own.Commit, own.LeaderCommit))
             Tell(_ofMembers, () => _cluster.Describe(null).Nodes);
+    }
+
+    /// <summary>A new node hears its leader before the records that name it.</summary>
+    private void TellOfLeaderNames(ReplicatedNode node)
+    {
+        lock (_gate)
+        {
+            if (_ofLeadership.Count == 0)
+                return;
+            NodeStatus status = node.LastStatus;
+            foreach (GroupStatus group in status.Groups.Where(static group => group is { Role: not RaftRole.Leader, Leader.IsNone: false }))
+                Tell(_ofLeadership, () => ClusterReader.LeadershipOf(status, group));
+        }
     }
 
     /// <summary>A shard that stands still can't report that its groups may have other leaders, nor afterwards that they haven't.</summary>

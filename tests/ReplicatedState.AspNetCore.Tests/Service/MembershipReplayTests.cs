@@ -40,6 +40,21 @@ public sealed class MembershipReplayTests
         await SeesAsync("n1", "n1 n2 n3");
     }
 
+    [Fact]
+    public async Task A_watcher_on_a_new_node_learns_the_name_of_a_leader_that_it_heard_before_the_members()
+    {
+        await using ShopCluster cluster = await FormAsync(checkInterval: "1h");
+        await cluster.StartAsync("n4");
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        Task<LeadershipInfo> named = cluster.Get<IConsensusService>("n4").ForGroup("system").WatchLeadershipAsync(patience.Token)
+            .FirstAsync(static leadership => leadership.LeaderId is not null, patience.Token).AsTask();
+
+        await cluster.Get<IConsensusService>("n1").AddNodeAsync("n4", "127.0.0.1", cluster.PeerPortOf("n4"));
+
+        LeadershipInfo leader = await named;
+        Assert.Equal($"127.0.0.1:{cluster.PeerPortOf(leader.LeaderId!)}", leader.LeaderAddress);
+    }
+
     private Task<ShopCluster> FormAsync(string checkInterval) => ShopCluster.FormAsync((builder, name) =>
     {
         builder.Configuration["consensus:health:check_interval"] = checkInterval;
