@@ -15,7 +15,7 @@ internal sealed record ConsensusKey(string Path, Action<ConsensusOptions, string
     public ConsensusKey Live() => this with { IsLive = true };
 
     public static ConsensusKey Text(string path, Func<ConsensusOptions, string> get, Action<ConsensusOptions, string> set) =>
-        new(path, (options, text) => set(options, text.Trim()), get);
+        new(path, (options, text) => set(options, ParseText(text)), get);
 
     public static ConsensusKey Number(string path, Func<ConsensusOptions, int> get, Action<ConsensusOptions, int> set) =>
         new(path, (options, text) => set(options, ParseNumber(text)), options => get(options).ToString(CultureInfo.InvariantCulture));
@@ -54,6 +54,10 @@ internal sealed record ConsensusKey(string Path, Action<ConsensusOptions, string
             out int number)
             ? number
             : throw new FormatException($"'{text}' is no whole number");
+
+    private static string ParseText(string text) => text.Contains('\0', StringComparison.Ordinal)
+        ? throw new FormatException("it contains the character 0: put a Windows path in single quotes, or double its backslashes")
+        : text.Trim();
 
     private static double ParseFactor(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double factor) && double.IsFinite(factor)

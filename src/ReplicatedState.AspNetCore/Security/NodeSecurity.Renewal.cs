@@ -55,7 +55,7 @@ internal sealed partial class NodeSecurity
     /// <summary>If the certificate in use lacks the host too, the others reach this node in another way.</summary>
     private string? LostHostOf(X509Certificate2 next) =>
         _dialledHost is { } host && Certificates?.Last.Own is { } used
-        && CertificateCheck.HostProblemOf(used.TargetCertificate, host) is null
+        && (CertificateCheck.NamesProblemOf(used.TargetCertificate) ?? CertificateCheck.HostProblemOf(used.TargetCertificate, host)) is null
             ? CertificateCheck.HostProblemOf(next, host)
             : null;
 
@@ -64,6 +64,8 @@ internal sealed partial class NodeSecurity
     {
         if (!_options.EnableMtls || certificates.Own?.TargetCertificate is not { } own)
             return null;
+        if (CertificateCheck.NamesProblemOf(own) is { } unreadable)
+            return $"{_options.CertFile} (security.cert_file) can't be used: {unreadable}.";
         IReadOnlyList<string> names = CertificateCheck.NamesOf(own);
         return names.Contains(NodeName, StringComparer.OrdinalIgnoreCase)
             ? null

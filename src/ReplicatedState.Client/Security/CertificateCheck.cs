@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -42,6 +41,8 @@ internal static class CertificateCheck
     {
         if (certificate is null)
             return "it presents no certificate";
+        if (NamesProblemOf(certificate) is { } unreadable)
+            return unreadable;
 
         // The root that such a chain lacks is often at an address that a pod can't reach.
         if (trustsIntermediates && downloadTimeout is null
@@ -79,30 +80,40 @@ internal static class CertificateCheck
     public static string? OwnProblemOf(X509Certificate2 certificate) =>
         (DateProblemOf(certificate) ?? (IsForClientsOnly(certificate) ? UsageProblem(isServer: true) : null)) is { } problem
             ? $"{Describe(certificate)} {problem}"
-            : null;
+            : NamesProblemOf(certificate);
 
     /// <summary>The names for which a certificate is: its alternative names, or else its common name.</summary>
     public static IReadOnlyList<string> NamesOf(X509Certificate2 certificate)
     {
-        var names = new List<string>();
-        foreach (X509Extension extension in certificate.Extensions)
-        {
-            if (extension is not X509SubjectAlternativeNameExtension alternative)
-                continue;
-            names.AddRange(alternative.EnumerateDnsNames());
-            names.AddRange(alternative.EnumerateIPAddresses().Select(static (IPAddress address) => address.ToString()));
-        }
-
+        List<string> names = AlternativeNamesOf(certificate) ?? [];
         string common = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
         if (common.Length > 0 && !names.Contains(common, StringComparer.OrdinalIgnoreCase))
             names.Add(common);
         return names;
     }
 
+    /// <summary>Why a certificate's names can't be read; null if they can. OpenSSL writes any text there.</summary>
+    public static string? NamesProblemOf(X509Certificate2 certificate) => AlternativeNamesOf(certificate) is null
+        ? $"{Describe(certificate)} has an invalid subjectAltName: its names must be ASCII, such as xn--… for an international one"
+        : null;
+
     /// <summary>Whether a certificate limits its usage, and excludes servers.</summary>
     public static bool IsForClientsOnly(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(static limit =>
             !limit.EnhancedKeyUsages.OfType<Oid>().Any(static usage => usage.Value == ServerUsage.Value || usage.Value == AnyUsage));
+
+    private static List<string>? AlternativeNamesOf(X509Certificate2 certificate)
+    {
+        try
+        {
+            return [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(static alternative =>
+                alternative.EnumerateDnsNames().Concat(alternative.EnumerateIPAddresses().Select(static address => address.ToString())))];
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
 
     private static string Describe(X509Certificate2 certificate) => $"its certificate '{certificate.Subject}'";
 

@@ -30,7 +30,14 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
         if (!own.HasPrivateKey)
             throw new InvalidConfigurationException(
                 $"The certificate in {files.CertFile} (security.cert_file) comes without its private key: name that in security.key_file.");
-        return SslStreamCertificateContext.Create(own, chain, offline: true);
+        try
+        {
+            return SslStreamCertificateContext.Create(own, chain, offline: true);
+        }
+        catch (NotSupportedException e)
+        {
+            throw new InvalidConfigurationException($"{files.CertFile} (security.cert_file) can't be used: TLS needs RSA or ECDSA.", e);
+        }
     }
 
     private static bool IsPfx(string path) =>
@@ -39,6 +46,8 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
     private static X509Certificate2 ReadPfx(CertificateFiles files, X509Certificate2Collection chain)
     {
         X509Certificate2Collection all = X509CertificateLoader.LoadPkcs12CollectionFromFile(files.CertFile, files.KeyPassword);
+        if (all.Count == 0)
+            throw new CryptographicException("it contains no certificate");
         X509Certificate2 own = all.FirstOrDefault(static certificate => certificate.HasPrivateKey) ?? all[0];
         chain.AddRange(all.Where(certificate => certificate != own).ToArray());
         return own;

@@ -51,7 +51,14 @@ internal sealed class Progress : IDisposable
                 return;
             _isShown = true;
             string line = Printer.Plain($"{_describe()} ({TimeProvider.System.GetElapsedTime(_start).TotalSeconds:0} s)");
-            Console.Error.Write(Console.IsErrorRedirected ? line + Environment.NewLine : ClearLine + line);
+            try
+            {
+                Console.Error.Write(Console.IsErrorRedirected ? line + Environment.NewLine : ClearLine + line);
+            }
+            catch (IOException)
+            {
+                // A log on a full disk must not end the work through this timer.
+            }
         }
     }
 }

@@ -65,6 +65,22 @@ public sealed class ConfigurationReloadTests : IDisposable
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task A_listener_that_throws_does_not_silence_the_report_of_a_reload()
+    {
+        Write("");
+        using IHost host = BuildHost();
+        await host.StartAsync();
+        host.Services.GetRequiredService<LiveOptions>().NextChange()
+            .RegisterChangeCallback(static _ => throw new InvalidOperationException("'warn' is not supported"), null);
+
+        Write("raft: { trailing_logs: 7 }");
+
+        await LoggedAsync("such as 'Logging': 'warn' is not supported");
+        await LoggedAsync("the node has taken over raft.trailing_logs.");
+        await host.StopAsync();
+    }
+
     [Theory]
     [InlineData("""{ "Consensus": { "Raft": { "TrailingLogs": 7 } } }""")]
     [InlineData("""{ "Extensions": { "Consensus": { "Raft": { "TrailingLogs": 7 } } } }""")]

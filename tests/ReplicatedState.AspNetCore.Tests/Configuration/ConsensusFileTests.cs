@@ -204,6 +204,24 @@ public sealed class ConsensusFileTests : IDisposable
         await first;
     }
 
+    [SkippableFact]
+    public async Task A_file_that_becomes_a_pipe_is_reported()
+    {
+        Skip.If(!OperatingSystem.IsLinux(), "Only Linux opens both ends of a named pipe at once.");
+        Write("node.yaml", "consensus: { cluster_id: one }");
+        (ConsensusFileProvider provider, _) = Provided("node.yaml", optional: false);
+        string path = Path.Combine(_root, "node.yaml");
+        File.Delete(path);
+        using (var mkfifo = Process.Start("mkfifo", [path]))
+            await mkfifo.WaitForExitAsync();
+        using var pipe = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
+        pipe.Write("another text"u8);
+
+        provider.Look();
+
+        Assert.Contains("node.yaml must be a regular file", provider.Trouble, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("node.yaml")]
     [InlineData("missing.yaml")]

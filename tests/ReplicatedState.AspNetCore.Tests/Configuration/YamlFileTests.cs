@@ -45,6 +45,10 @@ public sealed class YamlFileTests
     public void Keys_without_values_and_the_words_of_the_application_may_stand_inside_braces(string yaml) =>
         Assert.Equal("n1", Values(yaml).Values["consensus:node_id"]);
 
+    [Fact]
+    public void A_Windows_path_with_the_escape_for_zero_is_refused_with_its_key() =>
+        Read("consensus:\n  backup:\n    folder: \"D:\\01\"\n").RefusedWith("put a Windows path in single quotes");
+
     [Theory]
     [InlineData("  \u00A0cluster_id: c\n")]
     [InlineData("peers: ['eu=https://eu.example:443']\n")]

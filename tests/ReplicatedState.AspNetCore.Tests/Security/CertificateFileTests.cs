@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
@@ -25,6 +26,18 @@ public sealed class CertificateFileTests : IDisposable
         Assert.True(own.TargetCertificate.HasPrivateKey);
         Assert.Equal("CN=n1", own.TargetCertificate.Subject);
         Assert.Contains(pfx, ReadError(new CertificateFiles(pfx, "", "wrong", "")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_certificate_with_a_name_outside_ASCII_is_refused_with_that_cause()
+    {
+        using var key = ECDsa.Create();
+        var request = new CertificateRequest("CN=n1", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509Extension("2.5.29.17", [0x30, 5, 0x82, 3, .. "j\u00FC"u8], critical: false));
+        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+
+        Assert.Equal(["n1"], CertificateCheck.NamesOf(certificate));
+        Assert.Contains("names must be ASCII", CertificateCheck.ProblemOf(certificate, null, [certificate], isServer: true, "n1"));
     }
 
     [Theory]

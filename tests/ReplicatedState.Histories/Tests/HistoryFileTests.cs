@@ -68,6 +68,7 @@ public sealed class HistoryFileTests
     [InlineData("""{"c":1,"call":1,"ret":2,"k":"x","op":"cas","a":1,"b":2,"out":7,"st":"ok"}""", "true or false")]
     [InlineData("""{"c":1,"call":1,"ret":2,"k":"x","op":"cas","a":1,"b":2,"out":true,"st":"fail"}""", "swapped nothing")]
     [InlineData("""{"c":1,"call":1,"ret":2,"k":"x","op":"w","a":[1],"st":"ok"}""", "\"a\" is no text, number or null")]
+    [InlineData("""{"c":1,"call":1,"ret":2,"k":"a\ud83d","op":"r","out":null,"st":"ok"}""", "surrogate")]
     [InlineData("[1]", "an operation is a JSON object")]
     public void An_invalid_JSON_line_is_reported_with_its_number(string line, string what)
     {

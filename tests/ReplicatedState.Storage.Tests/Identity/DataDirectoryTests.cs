@@ -100,6 +100,19 @@ public sealed class DataDirectoryTests
         }
     }
 
+    [Theory]
+    [InlineData("null")]
+    [InlineData("\"10000000000000000\"")]
+    public void An_identity_with_an_impossible_id_is_called_damaged(string id)
+    {
+        using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
+        _disk.Replace(
+            DataPath + "/node.json",
+            System.Text.Encoding.UTF8.GetBytes($$"""{ "format": 1, "clusterGuid": null, "epoch": 0, "raftId": {{id}}, "name": "n1" }"""));
+
+        Assert.Contains("damaged", Assert.Throws<StorageFailedException>(directory.ReadIdentity).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Empty_volumes_for_the_log_and_the_snapshots_are_no_data()
     {

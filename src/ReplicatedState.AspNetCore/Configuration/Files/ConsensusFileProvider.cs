@@ -122,6 +122,11 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
         {
             return IsNews(mistake.Message);
         }
+        catch (Exception unexpected)
+        {
+            // No file may end the process through this timer. The parser's message could quote a secret.
+            return IsNews($"{source.Name} can't be read: {unexpected.GetType().Name}");
+        }
     }
 
     private bool IsNews(string trouble)
@@ -176,6 +181,8 @@ internal sealed class ConsensusFileProvider(ConsensusFileSource source) : Config
         try
         {
             using FileStream file = Open();
+            if (!file.CanSeek)
+                throw new InvalidConfigurationException($"{source.Name} must be a regular file, because it is read again: {source.Path}");
             if (file.Length > ConsensusFileSource.BytesMax)
                 throw new InvalidConfigurationException($"{source.Name} has more than {ConsensusFileSource.BytesMax} bytes: {source.Path}");
             using var content = new MemoryStream();

@@ -56,7 +56,7 @@ internal sealed partial class ConfigurationReload(
                 if (FindTrouble() is { } invalid)
                     throw new InvalidConfigurationException(invalid);
                 NodeConfiguration changed = Adjust();
-                options.Replace(changed.Options);
+                Publish(changed.Options);
                 Report(changed.Options);
                 foreach (string warning in changed.Warnings.Except((_seen ?? started).Warnings))
                     LogWarning(warning);
@@ -97,6 +97,19 @@ internal sealed partial class ConfigurationReload(
         {
             // The application's callbacks may throw anything, and nobody awaits a reload.
             throw new InvalidConfigurationException($"{failure.GetType().Name}: {failure.Message}", failure);
+        }
+    }
+
+    /// <summary>The listeners read the application's keys too, such as its log levels. All are told, although one throws.</summary>
+    private void Publish(ConsensusOptions changed)
+    {
+        try
+        {
+            options.Replace(changed);
+        }
+        catch (AggregateException failure)
+        {
+            LogWarning($"the application couldn't take over its part, such as 'Logging': {failure.GetBaseException().Message}");
         }
     }
 

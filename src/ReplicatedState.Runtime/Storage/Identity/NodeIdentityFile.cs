@@ -32,7 +32,9 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
             using JsonDocument document = JsonDocument.Parse(bytes);
             return Decode(document.RootElement);
         }
-        catch (Exception error) when (error is JsonException or FormatException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception error) when (
+            error is JsonException or FormatException or KeyNotFoundException or InvalidOperationException or OverflowException
+                or ArgumentException)
         {
             throw Damaged(error.Message, error);
         }

@@ -36,7 +36,7 @@ public static class RegisterHistoryJson
             {
                 throw new HistoryFormatException(file, number, $"this is no JSON object: {e.Message}");
             }
-            catch (FormatException e)
+            catch (Exception e) when (e is FormatException or InvalidOperationException) // the latter for half a surrogate pair
             {
                 throw new HistoryFormatException(file, number, e.Message);
             }
