@@ -99,7 +99,17 @@ internal sealed class ProbeReplay(StateMachineDefinition definition, CultureInfo
 
     private ProbeOutcome Apply(byte[] payload, in CommandStamp stamp)
     {
-        RecordedReply reply = _replica.Apply(payload, stamp);
+        RecordedReply reply;
+        try
+        {
+            reply = _replica.Apply(payload, stamp);
+        }
+        catch (SimulationViolationException notDue) when (!FindsFaults)
+        {
+            // An earlier command has set or cancelled this timer differently, and the comparison names that command.
+            reply = MachineReplica.OfException(notDue);
+        }
+
         if (FindsFaults && reply.Status == ReplyStatus.Failed && ReplicaLocalFailure.Explains(_replica.LastException!, stamp.BehaviorLevel))
             throw Fault(payload, $"throws {reply.Code}, which halts a replica, because the others may not have thrown it");
         return new ProbeOutcome(reply, ComputeHash());

@@ -180,6 +180,15 @@ public sealed class DeterminismProbeTests
     }
 
     [Fact]
+    public async Task A_timer_that_is_set_differently_is_reported_with_the_command_that_set_it()
+    {
+        NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>
+            DeterminismProbe.Of<JitterHazard>().RunAsync((IJitterHazardClient jitter) => jitter.SetAsync(Environment.ProcessId).AsTask()));
+        Assert.Equal(5, found.Differences.Count);
+        Assert.All(found.Differences, static difference => Assert.Matches("call 1, Set.*other events or timers", difference));
+    }
+
+    [Fact]
     public async Task A_fault_is_reported_although_the_calls_catch_it()
     {
         NondeterminismException found = await Assert.ThrowsAsync<NondeterminismException>(() =>

@@ -161,6 +161,24 @@ public sealed partial class ProcessHazard
     public int Do(string name, int number) => _sum += Environment.ProcessId;
 }
 
+/// <summary>Sets a later timer in each machine of a process, and in another process none.</summary>
+[ReplicatedStateMachine("jitter")]
+public sealed partial class JitterHazard
+{
+    private static int s_delays;
+    [State] private int _rung;
+
+    [Command]
+    public void Set(int process, CommandContext context)
+    {
+        if (process == Environment.ProcessId)
+            context.Schedule(TimeSpan.FromHours(++s_delays), JitterHazardCommands.Ring());
+    }
+
+    [Command]
+    public void Ring() => _rung++;
+}
+
 /// <summary>Counts its queries in the state.</summary>
 [ReplicatedStateMachine("counting")]
 public sealed partial class QueryHazard
