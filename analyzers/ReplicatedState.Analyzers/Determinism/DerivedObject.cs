@@ -6,7 +6,7 @@ using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
-/// <summary>Finds objects of a derived class that are stored where the state declares its base class, which no snapshot allows.</summary>
+/// <summary>Finds objects of a derived class that are stored where the state declares its base class, which no snapshot keeps.</summary>
 internal static class DerivedObject
 {
     private static readonly HashSet<string> Adding = new(StringComparer.Ordinal)
@@ -16,17 +16,28 @@ internal static class DerivedObject
 
     public static void Inspect(IOperation operation, Body body, BodyFacts facts)
     {
-        if (operation is IConversionOperation
+        if (operation is not IConversionOperation
             {
                 Type: INamedTypeSymbol { TypeKind: TypeKind.Class, IsAbstract: false, SpecialType: SpecialType.None } declared,
                 Operand.Type: INamedTypeSymbol { TypeKind: TypeKind.Class } actual,
                 Conversion: { IsReference: true, IsImplicit: true, IsIdentity: false },
             }
-            && body.Source is { } source
-            && IsStored(operation, body)
-            && source.IsNestedState(declared))
-            facts.Add(DeterminismRules.DerivedObject, operation.Syntax, actual.ToShortName(), declared.ToShortName());
+            || body.Source is not { } source
+            || !IsStored(operation, body))
+            return;
+        if (source.IsNestedState(declared))
+            Report("so no snapshot is written; give both an abstract base class with [Union]");
+        else if (IsOfCollection(declared) && !IsOfCollection(actual) && !MayBeRefilled(operation))
+            Report("so a snapshot restores it without its own behaviour and members; store the declared type");
+
+        void Report(string consequence) =>
+            facts.Add(DeterminismRules.DerivedObject, operation.Syntax, actual.ToShortName(), $"'{declared.ToShortName()}', {consequence}");
     }
+
+    /// <summary>A restore puts the elements into the collection that a new machine has.</summary>
+    private static bool MayBeRefilled(IOperation value) => value.Parent is IConditionalOperation or ICoalesceOperation
+        ? MayBeRefilled(value.Parent)
+        : StoredValue.Of(value.Parent!).Member?.HasAttribute(KnownNames.StateAttribute) == true;
 
     private static bool IsStored(IOperation value, Body body) => value.Parent switch
     {

@@ -159,7 +159,7 @@ internal static class DeterminismRules
     public static readonly DiagnosticDescriptor DerivedObject = Create(
         "RSM1026",
         "An object in the state must have its declared type",
-        "'{0}' is stored where the state declares '{2}', so no snapshot is written; give both an abstract base class with [Union] ({1})",
+        "'{0}' is stored where the state declares {2} ({1})",
         DiagnosticSeverity.Warning);
 
     /// <summary>All rules, by id.</summary>
