@@ -27,6 +27,7 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     private int _formerMembersTried;
     private Task _removals = Task.CompletedTask;
     private int _moves;
+    private bool _isDisposed;
 
     public EndpointDirectory(IEnumerable<string> addresses, IClientEndpointFactory factory, Action<IRemoteEndpoint, Silence> onSilence)
     {
@@ -76,6 +77,8 @@ internal sealed class EndpointDirectory : IAsyncDisposable
         {
             if (Known(address) is { } meanwhile)
                 return meanwhile;
+            if (_isDisposed)
+                return null; // a late reply may name a new node, whose connection nobody would close
             if (_endpoints.Length >= EndpointsMax)
                 RemoveFormerMember();
             if (_endpoints.Length >= EndpointsMax || !Uri.TryCreate($"http://{address}", UriKind.Absolute, out _))
@@ -154,6 +157,8 @@ internal sealed class EndpointDirectory : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        lock (_gate)
+            _isDisposed = true;
         foreach (IClientEndpoint endpoint in _endpoints)
             await endpoint.DisposeAsync().ConfigureAwait(false);
         await _removals.ConfigureAwait(false);
