@@ -48,6 +48,9 @@ public sealed partial class ReplicatedNode
         CallBack(OnLeadershipChanged, group);
     }
 
+    /// <summary>True from before the node announces, at its stop, that its groups have no leader.</summary>
+    internal bool IsStopped => _parts is { Node.IsStopped: true };
+
     private void Announce(NodeParts parts)
     {
         parts.View.Changed += _ =>

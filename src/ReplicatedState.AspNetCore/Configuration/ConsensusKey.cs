@@ -15,7 +15,7 @@ internal sealed record ConsensusKey(string Path, Action<ConsensusOptions, string
     public ConsensusKey Live() => this with { IsLive = true };
 
     public static ConsensusKey Text(string path, Func<ConsensusOptions, string> get, Action<ConsensusOptions, string> set) =>
-        new(path, (options, text) => set(options, ParseText(text)), get);
+        new(path, (options, text) => set(options, ParseText(path, text)), get);
 
     public static ConsensusKey Number(string path, Func<ConsensusOptions, int> get, Action<ConsensusOptions, int> set) =>
         new(path, (options, text) => set(options, ParseNumber(text)), options => get(options).ToString(CultureInfo.InvariantCulture));
@@ -55,9 +55,11 @@ internal sealed record ConsensusKey(string Path, Action<ConsensusOptions, string
             ? number
             : throw new FormatException($"'{text}' is no whole number");
 
-    private static string ParseText(string text) => text.Contains('\0', StringComparison.Ordinal)
-        ? throw new FormatException("it contains the character 0: put a Windows path in single quotes, or double its backslashes")
-        : text.Trim();
+    private static string ParseText(string path, string text) =>
+        path.Split('.', '_') is [.., "path" or "folder" or "file"] or [.., "encryption", "key"]
+        && text.Contains('\0', StringComparison.Ordinal)
+            ? throw new FormatException("it contains the character 0: put a Windows path in single quotes, or double its backslashes")
+            : text.Trim();
 
     private static double ParseFactor(string text) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double factor) && double.IsFinite(factor)

@@ -31,6 +31,11 @@ internal sealed partial class NodeSecurity
         if (_options.SkipVerify || certificates.Own is not { } own)
             return null;
 
+        // If .NET can't read the names of the certificate in use either, the callers are other programs.
+        if (Certificates?.Last.Own is { } used && CertificateCheck.NamesProblemOf(used.TargetCertificate) is not null
+            && CertificateCheck.NamesProblemOf(own.TargetCertificate) is not null)
+            return null;
+
         // Without ca_file, callers may trust an authority that this computer doesn't.
         string? problem = certificates.Authorities is null
             ? CertificateCheck.OwnProblemOf(own.TargetCertificate)

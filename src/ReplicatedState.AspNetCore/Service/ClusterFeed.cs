@@ -141,11 +141,13 @@ internal sealed class ClusterFeed : IHostedService
     {
         lock (_gate)
         {
-            if (_ofLeadership.Count == 0)
+            // A stopped node has announced that it has no leader, and its status still shows the last one.
+            List<Reader<LeadershipInfo>> unaware = _ofLeadership.FindAll(static reader => reader.Last?.LeaderId is null);
+            if (unaware.Count == 0 || node.IsStopped)
                 return;
             NodeStatus status = node.LastStatus;
             foreach (GroupStatus group in status.Groups.Where(static group => group is { Role: not RaftRole.Leader, Leader.IsNone: false }))
-                Tell(_ofLeadership, () => ClusterReader.LeadershipOf(status, group));
+                Tell(unaware, () => ClusterReader.LeadershipOf(status, group));
         }
     }
 
@@ -172,7 +174,7 @@ internal sealed class ClusterFeed : IHostedService
                 return;
             T change = describe();
             foreach (Reader<T> reader in readers.Where(reader => reader.Wants(change)))
-                reader.Queue.TryWrite(change);
+                reader.Take(change);
         }
     }
 
@@ -188,7 +190,7 @@ internal sealed class ClusterFeed : IHostedService
         var reader = new Reader<T>(channel.Writer, wants);
         lock (_gate)
         {
-            channel.Writer.TryWrite(present());
+            reader.Take(present());
             readers.Add(reader);
         }
 
@@ -205,5 +207,10 @@ internal sealed class ClusterFeed : IHostedService
     }
 
     /// <summary>Changes are filtered before they are queued, or those of other groups could push the wanted ones out.</summary>
-    private sealed record Reader<T>(ChannelWriter<T> Queue, Predicate<T> Wants);
+    private sealed record Reader<T>(ChannelWriter<T> Queue, Predicate<T> Wants)
+    {
+        public T? Last { get; private set; }
+
+        public void Take(T change) => Queue.TryWrite(Last = change);
+    }
 }

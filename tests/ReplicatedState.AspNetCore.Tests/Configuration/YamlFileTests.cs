@@ -41,13 +41,18 @@ public sealed class YamlFileTests
     [Theory]
     [InlineData("consensus: { node_id: n1, cluster_id: , http_port : null, 'bind_port':~, raft: { pre_vote:, check_quorum } }\n")]
     [InlineData("\uFEFF# \u00E9\U0001F600\r\n\r\nconsensus: {\r\n  node_id: n1, # \U0001F600\r\n  cluster_id:\r\n  }\r\n")]
-    [InlineData("colours: { red, green }\nextensions: { shop: { open } }\nconsensus: { node_id: n1, }\n")]
+    [InlineData("colours: { red, green }\nextensions: { shop: { open } }\nconsensus: { node_id: n1, raft, peers, }\n")]
     public void Keys_without_values_and_the_words_of_the_application_may_stand_inside_braces(string yaml) =>
         Assert.Equal("n1", Values(yaml).Values["consensus:node_id"]);
 
     [Fact]
     public void A_Windows_path_with_the_escape_for_zero_is_refused_with_its_key() =>
         Read("consensus:\n  backup:\n    folder: \"D:\\01\"\n").RefusedWith("put a Windows path in single quotes");
+
+    [Fact]
+    public void A_secret_may_contain_any_character() => Assert.Equal(
+        "0123456789\0abcdef",
+        Read("consensus:\n  security:\n    cluster_token: \"0123456789\\0abcdef\"\n").Accepted().Options.Security.ClusterToken);
 
     [Theory]
     [InlineData("  \u00A0cluster_id: c\n")]

@@ -114,7 +114,7 @@ internal sealed class SettingValues
             // The text may be a secret, so the message doesn't quote it.
             case SettingText { IsMisread: true } when IsSection(path.Split(':')[0]) && Keys.Contains(KeyOf(path).Split('.')[0]):
                 throw Mistake(node.Line, "YAML reads '!' and '&' as a tag or an anchor: remove that, or put the whole value in quotes");
-            case SettingText { LacksColon: true } when IsOfNode(path) && !Paths.Contains(KeyOf(path)):
+            case SettingText { LacksColon: true } when IsOfNode(path) && !IsKnown(KeyOf(path)):
                 throw Mistake(node.Line, "a word inside { } has no colon: add that, or put a value with a comma or braces in quotes");
             case SettingText { IsHiddenByComment: true } when IsSection(path.Split(':')[0]) && Paths.Contains(KeyOf(path)):
                 HiddenByComments[KeyOf(path)] = path;
@@ -173,6 +173,9 @@ internal sealed class SettingValues
             throw Mistake(line, mistake.Message);
         }
     }
+
+    private static bool IsKnown(string key) =>
+        Keys.Contains(key) || Paths.Contains(key) || Paths.Any(path => path.StartsWith(key + '.', StringComparison.Ordinal));
 
     private static bool IsOfNode(string path) =>
         ConfigurationLayers.Roots.Any(root => path.StartsWith(root + ConfigurationPath.KeyDelimiter, StringComparison.OrdinalIgnoreCase));
