@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
+using ReplicatedState.Generators.Model;
 using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
@@ -27,17 +28,24 @@ internal static class DerivedObject
             return;
         if (source.IsNestedState(declared))
             Report("so no snapshot is written; give both an abstract base class with [Union]");
-        else if (IsOfCollection(declared) && !IsOfCollection(actual) && !MayBeRefilled(operation))
+        else if (IsOfCollection(declared) && !IsOfCollection(actual) && IsLostByRestore(operation.Parent!, declared))
             Report("so a snapshot restores it without its own behaviour and members; store the declared type");
 
         void Report(string consequence) =>
             facts.Add(DeterminismRules.DerivedObject, operation.Syntax, actual.ToShortName(), $"'{declared.ToShortName()}', {consequence}");
     }
 
-    /// <summary>A restore puts the elements into the collection that a new machine has.</summary>
-    private static bool MayBeRefilled(IOperation value) => value.Parent is IConditionalOperation or ICoalesceOperation
-        ? MayBeRefilled(value.Parent)
-        : StoredValue.Of(value.Parent!).Member?.HasAttribute(KnownNames.StateAttribute) == true;
+    /// <summary>A restore puts the elements of a [State] member into the collection that a new machine has, if it can.</summary>
+    private static bool IsLostByRestore(IOperation storing, INamedTypeSymbol declared)
+    {
+        if (storing is IConditionalOperation or ICoalesceOperation)
+            return IsLostByRestore(storing.Parent!, declared);
+        if (StoredValue.Of(storing).Member is not { } member || member is IPropertySymbol { IsIndexer: true })
+            return true;
+        return member.HasAttribute(KnownNames.StateAttribute)
+            ? CollectionComparers.ModelOf(declared)?.Refill == CollectionRefill.Never
+            : HiddenCollection.IsKeptAsItIs(storing, member);
+    }
 
     private static bool IsStored(IOperation value, Body body) => value.Parent switch
     {

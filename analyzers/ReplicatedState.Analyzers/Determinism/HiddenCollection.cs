@@ -45,7 +45,7 @@ internal static class HiddenCollection
     }
 
     /// <summary>A setter may copy the collection, and an object that is returned may only be a result.</summary>
-    private static bool IsKeptAsItIs(IOperation storing, ISymbol member)
+    public static bool IsKeptAsItIs(IOperation storing, ISymbol member)
     {
         IOperation? statement = storing;
         while (statement is not (null or IReturnOperation or IExpressionStatementOperation))

@@ -13,6 +13,8 @@ public sealed class DerivedObjectTests
     [InlineData("List<Item> named = _byName[\"a\"]; named.Add(⟦new Book(1)⟧);")]
     [InlineData("if (_byName.TryGetValue(\"a\", out List<Item>? found)) found.Add(⟦new Book(1)⟧);")]
     [InlineData("_box.Content = ⟦new Book(1)⟧;")]
+    [InlineData("_tagged = new Tagged(⟦new LastTen()⟧);")]
+    [InlineData("_fixed = ⟦new Fixed()⟧;")]
     [InlineData("_lists[1] = ⟦new LastTen()⟧;")]
     [InlineData("_lists.TryAdd(1, ⟦new LastTen()⟧);")]
     public Task An_object_of_a_derived_class_that_is_stored_is_reported(string code) =>
@@ -22,6 +24,7 @@ public sealed class DerivedObjectTests
     [InlineData("_items.Add(new Item(1));")]
     [InlineData("_books.Add(new Book(1));")]
     [InlineData("_lists[1] = new(); _lists[2] = new System.Collections.ObjectModel.ObservableCollection<int>();")]
+    [InlineData("Func<Tagged> result = () => { return new Tagged(new LastTen()); }; result();")]
     [InlineData("_ten = _ten.Count > 0 ? new LastTen() : _ten;")]
     [InlineData("_shapes.Add(new Square(1));")]
     [InlineData("_items.Remove(new Book(1));")]
@@ -37,6 +40,8 @@ public sealed class DerivedObjectTests
         record Item(int Id);
         record Book(int Id) : Item(Id);
         class LastTen : System.Collections.ObjectModel.Collection<int>;
+        class Fixed() : System.Collections.ObjectModel.ReadOnlyCollection<int>([]);
+        record Tagged(System.Collections.ObjectModel.Collection<int> Tags);
         record Shelf(Item Top);
         class Box<T> { public T? Content { get; set; } }
         [MessagePack.Union(0, typeof(Square)), MessagePack.Union(1, typeof(Tile))] abstract record Shape;
@@ -52,6 +57,8 @@ public sealed class DerivedObjectTests
             [State] private Box<Item> _box = new();
             [State] private readonly Dictionary<int, System.Collections.ObjectModel.Collection<int>> _lists = [];
             [State] private System.Collections.ObjectModel.Collection<int> _ten = new LastTen();
+            [State] private System.Collections.ObjectModel.ReadOnlyCollection<int>? _fixed;
+            [State] private Tagged? _tagged;
             [State] private Item? _first;
             [State] private Shelf? _shelf;
             [State] private Square? _square;
