@@ -31,15 +31,15 @@ internal sealed partial class NodeSecurity
         if (_options.SkipVerify || certificates.Own is not { } own)
             return null;
 
-        // If .NET can't read the names of the certificate in use either, the callers are other programs.
-        if (Certificates?.Last.Own is { } used && CertificateCheck.NamesProblemOf(used.TargetCertificate) is not null
-            && CertificateCheck.NamesProblemOf(own.TargetCertificate) is not null)
-            return null;
-
         // Without ca_file, callers may trust an authority that this computer doesn't.
         string? problem = certificates.Authorities is null
             ? CertificateCheck.OwnProblemOf(own.TargetCertificate)
             : ChainProblemOf(own, certificates.Authorities);
+
+        // The names are checked last. If .NET can't read those of the certificate in use either, the callers are other programs.
+        if (problem == CertificateCheck.NamesProblemOf(own.TargetCertificate)
+            && Certificates?.Last.Own is { } used && CertificateCheck.NamesProblemOf(used.TargetCertificate) is not null)
+            return null;
         if (!_options.EnableMtls)
             problem ??= LostHostOf(own.TargetCertificate);
         return problem is null ? null : $"Others would refuse this node: {problem}.";

@@ -158,7 +158,7 @@ internal sealed class ClusterFeed : IHostedService
         {
             NodeStatus status = node.LastStatus;
             bool isStalled = status.StalledGroups.Count > 0 || status.IsSuperseded; // no group reports a missed recovery either
-            if (!isStalled && !_wasStalled)
+            if (node.IsStopped || (!isStalled && !_wasStalled))
                 return;
             _wasStalled = isStalled;
             foreach (GroupStatus group in status.Groups)

@@ -41,8 +41,6 @@ internal static class CertificateCheck
     {
         if (certificate is null)
             return "it presents no certificate";
-        if (NamesProblemOf(certificate) is { } unreadable)
-            return unreadable;
 
         // The root that such a chain lacks is often at an address that a pod can't reach.
         if (trustsIntermediates && downloadTimeout is null
@@ -65,7 +63,7 @@ internal static class CertificateCheck
 
         if (!chain.Build(certificate) && !(trustsIntermediates && authorities is not null && LacksOnlyItsRoot(chain, authorities)))
             return $"{Describe(certificate)} {Explain(certificate, chain, authorities is not null, isServer)}";
-        return host is null ? null : HostProblemOf(certificate, host);
+        return NamesProblemOf(certificate) ?? (host is null ? null : HostProblemOf(certificate, host));
     }
 
     /// <summary>Why a certificate isn't for a host name or address; null if it is.</summary>

@@ -41,7 +41,8 @@ public sealed class YamlFileTests
     [Theory]
     [InlineData("consensus: { node_id: n1, cluster_id: , http_port : null, 'bind_port':~, raft: { pre_vote:, check_quorum } }\n")]
     [InlineData("\uFEFF# \u00E9\U0001F600\r\n\r\nconsensus: {\r\n  node_id: n1, # \U0001F600\r\n  cluster_id:\r\n  }\r\n")]
-    [InlineData("colours: { red, green }\nextensions: { shop: { open } }\nconsensus: { node_id: n1, raft, peers, }\n")]
+    [InlineData("colours: { red, green }\nextensions: { shop: { open } }\nconsensus: { node_id: n1, }\n")]
+    [InlineData("consensus: { node_id: n1, raft, peers, admin_api: { users } }\n")]
     public void Keys_without_values_and_the_words_of_the_application_may_stand_inside_braces(string yaml) =>
         Assert.Equal("n1", Values(yaml).Values["consensus:node_id"]);
 

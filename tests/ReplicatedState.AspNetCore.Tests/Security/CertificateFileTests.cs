@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
@@ -31,13 +30,12 @@ public sealed class CertificateFileTests : IDisposable
     [Fact]
     public void A_certificate_with_a_name_outside_ASCII_is_refused_with_that_cause()
     {
-        using var key = ECDsa.Create();
-        var request = new CertificateRequest("CN=n1", key, HashAlgorithmName.SHA256);
-        request.CertificateExtensions.Add(new X509Extension("2.5.29.17", [0x30, 5, 0x82, 3, .. "j\u00FC"u8], critical: false));
-        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        _authority.HasUnreadableNames = true;
+        CertificateSet files = CertificateSet.Read(new CertificateFiles(_authority.Issue("node.pem", ["n1"]), "", "", _authority.CaFile));
+        X509Certificate2 certificate = files.Own!.TargetCertificate;
 
         Assert.Equal(["n1"], CertificateCheck.NamesOf(certificate));
-        Assert.Contains("names must be ASCII", CertificateCheck.ProblemOf(certificate, null, [certificate], isServer: true, "n1"));
+        Assert.Contains("names must be ASCII", CertificateCheck.ProblemOf(certificate, null, files.Authorities, isServer: true, "n1"));
     }
 
     [Theory]

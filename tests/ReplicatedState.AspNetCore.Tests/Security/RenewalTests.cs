@@ -41,6 +41,26 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false, 90, "names must be ASCII")]
+    [InlineData(true, -1, "expired on")]
+    [InlineData(true, 90, null)]
+    public async Task Unreadable_names_stop_a_renewal_only_if_they_are_new(bool wereUnreadable, int daysValid, string? refusal)
+    {
+        _authority.HasUnreadableNames = wereUnreadable;
+        ConsensusOptions options = WithMutualTls();
+        (options.Security.EnableMtls, options.Security.EnableTls) = (false, true);
+        CertificateStore store = SecurityOf(options).Certificates!;
+        CertificateSet first = store.Last;
+
+        _authority.HasUnreadableNames = true;
+        _authority.Issue("node.pem", ["n1"], daysValid);
+        await Eventually.HoldsAsync("a look", () => Task.FromResult(store.Current != first || !_log.Messages.IsEmpty), static () => "");
+
+        Assert.Equal(refusal is not null, store.Last == first);
+        Assert.All(_log.Messages, message => Assert.Contains(refusal!, message));
+    }
+
+    [Theory]
     [InlineData("n1.example.com", false, null)]
     [InlineData("n1", false, "but clients will refuse the node: its certificate 'CN=n1' is not for 'n1.example.com'")]
     [InlineData("n1.example.com", true, "former security.ca_file will refuse the node: its certificate 'CN=n1' was issued by 'CN=Next'")]

@@ -29,6 +29,9 @@ internal sealed class TestAuthority : IDisposable
     /// <summary>Where issued certificates say that this authority's can be downloaded; null for nowhere.</summary>
     public string? Url { get; set; }
 
+    /// <summary>Whether issued certificates have a name outside ASCII, as OpenSSL allows.</summary>
+    public bool HasUnreadableNames { get; set; }
+
     /// <summary>The authority's own certificate in PEM.</summary>
     public string CaFile => Path.Combine(_directory, "ca.pem");
 
@@ -51,7 +54,9 @@ internal sealed class TestAuthority : IDisposable
         foreach (string name in names)
             alternatives.AddDnsName(name);
         alternatives.AddIpAddress(IPAddress.Loopback);
-        request.CertificateExtensions.Add(alternatives.Build());
+        request.CertificateExtensions.Add(HasUnreadableNames
+            ? new X509Extension("2.5.29.17", [0x30, 5, 0x82, 3, .. "j\u00FC"u8], critical: false)
+            : alternatives.Build());
         if (isForServersOnly)
             request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false));
         if (isForClientsOnly)

@@ -175,7 +175,8 @@ internal sealed class SettingValues
     }
 
     private static bool IsKnown(string key) =>
-        Keys.Contains(key) || Paths.Contains(key) || Paths.Any(path => path.StartsWith(key + '.', StringComparison.Ordinal));
+        key == "adminapi.users" || Keys.Contains(key) || Paths.Contains(key)
+        || Paths.Any(path => path.StartsWith(key + '.', StringComparison.Ordinal));
 
     private static bool IsOfNode(string path) =>
         ConfigurationLayers.Roots.Any(root => path.StartsWith(root + ConfigurationPath.KeyDelimiter, StringComparison.OrdinalIgnoreCase));
