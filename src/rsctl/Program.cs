@@ -3,9 +3,11 @@ using ReplicatedState.Cli;
 using ReplicatedState.Cli.Backups;
 using ReplicatedState.Cli.Cluster;
 using ReplicatedState.Cli.Diagnosis;
+using ReplicatedState.Cli.Output;
 using ReplicatedState.Cli.Recover;
 using ReplicatedState.Cli.Snapshots;
 
+Console.SetError(new TolerantWriter(Console.Error));
 var root = new RootCommand("Administers a cluster of ReplicatedState nodes.")
 {
     StatusCommand.Create(),

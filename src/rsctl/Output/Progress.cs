@@ -51,14 +51,7 @@ internal sealed class Progress : IDisposable
                 return;
             _isShown = true;
             string line = Printer.Plain($"{_describe()} ({TimeProvider.System.GetElapsedTime(_start).TotalSeconds:0} s)");
-            try
-            {
-                Console.Error.Write(Console.IsErrorRedirected ? line + Environment.NewLine : ClearLine + line);
-            }
-            catch (IOException)
-            {
-                // A log on a full disk must not end the work through this timer.
-            }
+            Console.Error.Write(Console.IsErrorRedirected ? line + Environment.NewLine : ClearLine + line);
         }
     }
 }
