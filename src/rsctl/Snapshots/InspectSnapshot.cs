@@ -56,7 +56,7 @@ internal static class InspectSnapshot
 
     private static IDisk DiskOf(Invocation call, StreamFile snapshot)
     {
-        IDisk disk = LocalDisk.ForThisSystem();
+        IDisk disk = LocalDisk.ForReading();
         if (!DecryptedFile.IsEncrypted(snapshot))
             return disk;
         string data = Path.GetFullPath("../../..", snapshot.Path);

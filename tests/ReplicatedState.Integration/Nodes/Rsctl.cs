@@ -12,9 +12,16 @@ internal static class Rsctl
         return (result.ExitCode, result.Output + result.Errors);
     }
 
-    public static async Task<Result> RunWithAsync((string Name, string Value)[] environment, params string[] arguments)
+    public static Task<Result> RunWithAsync((string Name, string Value)[] environment, params string[] arguments) =>
+        EndAsync(Start(environment, arguments));
+
+    /// <summary>Runs the tool as <c>"$@"</c> of a shell's command.</summary>
+    public static Task<Result> RunInShellAsync(string command, params string[] arguments) =>
+        EndAsync(Start([], "sh", ["-c", command, "sh", "dotnet", Build.RsctlPath, .. arguments]));
+
+    private static async Task<Result> EndAsync(Process started)
     {
-        using Process process = Start(environment, arguments);
+        using Process process = started;
         try
         {
             Task<string> output = process.StandardOutput.ReadToEndAsync();
@@ -28,10 +35,12 @@ internal static class Rsctl
         }
     }
 
-    public static Process Start((string Name, string Value)[] environment, params string[] arguments)
+    public static Process Start((string Name, string Value)[] environment, params string[] arguments) =>
+        Start(environment, "dotnet", [Build.RsctlPath, .. arguments]);
+
+    private static Process Start((string Name, string Value)[] environment, string program, string[] arguments)
     {
-        var start =
-            new ProcessStartInfo("dotnet", [Build.RsctlPath, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         // The developer's own settings must not lead a test to a real cluster.
         foreach (string name in start.Environment.Keys.Where(static name => name.StartsWith("RSCTL_", StringComparison.Ordinal)).ToArray())
             start.Environment.Remove(name);

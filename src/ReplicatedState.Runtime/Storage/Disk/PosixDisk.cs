@@ -22,12 +22,14 @@ public sealed class PosixDisk : IDisk
             throw new PlatformNotSupportedException("PosixDisk needs a 64-bit process on Linux or macOS.");
     }
 
+    internal bool OnlyReads { get; init; }
+
     /// <inheritdoc/>
     public IStorageFile Open(string path, FileOpenMode mode)
     {
         int flags = mode switch
         {
-            FileOpenMode.Existing => PosixCalls.ReadWrite,
+            FileOpenMode.Existing => OnlyReads ? PosixCalls.ReadOnly : PosixCalls.ReadWrite,
             FileOpenMode.ExistingOrNew => PosixCalls.ReadWrite | PosixCalls.Create,
             FileOpenMode.New => PosixCalls.ReadWrite | PosixCalls.Create | PosixCalls.Exclusive,
             _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, null),

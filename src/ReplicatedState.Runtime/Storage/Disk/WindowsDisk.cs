@@ -15,6 +15,8 @@ public sealed partial class WindowsDisk : IDisk
     private const uint ReplaceExistingAndWriteThrough = 1 | 8;
     private const int Win32Facility = unchecked((int)0x80070000);
 
+    internal bool OnlyReads { get; init; }
+
     /// <inheritdoc/>
     public IStorageFile Open(string path, FileOpenMode mode)
     {
@@ -25,9 +27,10 @@ public sealed partial class WindowsDisk : IDisk
             FileOpenMode.New => FileMode.CreateNew,
             _ => throw new ArgumentOutOfRangeException(nameof(mode), mode, null),
         };
+        FileAccess access = OnlyReads && mode == FileOpenMode.Existing ? FileAccess.Read : FileAccess.ReadWrite;
         FileStream? stream = null;
         Attempt("open the file", path, () =>
-            stream = new FileStream(path, fileMode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0));
+            stream = new FileStream(path, fileMode, access, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0));
         return new WindowsFile(stream!);
     }
 
