@@ -34,7 +34,7 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
     /// <param name="kept">What is kept of each machine (<see cref="RestorePoint.Cut"/>); null for everything.</param>
     /// <param name="epoch">The new epoch, above all that the cluster has had; null for the one after the backup's.</param>
     /// <exception cref="InvalidConfigurationException">The name can't be a node's, or the epoch isn't above the backup's.</exception>
-    /// <exception cref="StorageFailedException">The directory isn't empty or is in use, or the disk failed.</exception>
+    /// <exception cref="StorageFailedException">The directory isn't empty or is in use, or the disk or the backup failed.</exception>
     public NodeIdentity Run(BackupFile backup, string path, string name, IReadOnlyList<SavedRange>? kept = null, uint? epoch = null)
     {
         NodeOptions.Require(NodeOptions.IsName(name), $"the name '{name}' must be 1 to 64 letters, digits, dots, dashes or underscores");
@@ -56,10 +56,11 @@ internal sealed class BackupRestore(IDisk disk, IEntropy entropy, Func<DataDirec
             directory.WriteIdentity(identity);
             return identity;
         }
-        catch (StorageFailedException failure)
+        catch (Exception failure) when (failure is StorageFailedException or InvalidSnapshotException or IOException)
         {
             throw new StorageFailedException(
-                $"{failure.Message} The restore is incomplete: remove the cause, empty {directory.Path}, and run it again.", failure);
+                $"{failure.Message.TrimEnd('.')}. The restore is incomplete: remove the cause, empty {directory.Path}, and run it again.",
+                failure);
         }
     }
 

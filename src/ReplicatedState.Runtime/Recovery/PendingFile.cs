@@ -25,7 +25,9 @@ internal sealed class PendingFile : IDisposable
         if (!_disk.DirectoryExists(Path.GetDirectoryName(path)!))
             throw new StorageFailedException($"There is no directory {Path.GetDirectoryName(path)}.");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
+        if (OperatingSystem.IsWindows())
+            options.Share = FileShare.ReadWrite; // Complete opens the file a second time
+        else
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         Stream = new FileStream(_aside, options);
     }
@@ -35,9 +37,10 @@ internal sealed class PendingFile : IDisposable
     /// <summary>Gives the file its name, or another one in the same directory.</summary>
     public void Complete(string? path = null)
     {
-        Stream.Dispose();
+        // A network file system may report a failed write only to the first sync or close, and .NET ignores the errors of both.
         using (IStorageFile file = _disk.Open(_aside, FileOpenMode.Existing))
             file.SyncData();
+        Stream.Dispose();
         _disk.Publish(_aside, path ?? _path);
     }
 

@@ -14,6 +14,9 @@ internal sealed record SavedLog(IStorageFile Part, UInt128 StateHash)
 {
     private const int BatchBytes = 64 * 1024;
 
+    /// <summary>The file's hash is checked once, and the log is read several times. A batch has no checksum in the file.</summary>
+    private readonly Dictionary<long, uint> _checksums = [];
+
     public static IEnumerable<ReadOnlyMemory<byte>> Encode(IEnumerable<(Entry Entry, SavedAnswer Answer)> entries)
     {
         var batch = new ArrayBufferWriter<byte>();
@@ -30,15 +33,23 @@ internal sealed record SavedLog(IStorageFile Part, UInt128 StateHash)
 
     public IEnumerable<(Entry Entry, SavedAnswer Answer)> Read()
     {
-        byte[] length = new byte[sizeof(int)];
         for (long offset = 0; offset < Part.Length;)
         {
-            offset += Part.Read(offset, length);
-            byte[] batch = new byte[BinaryPrimitives.ReadInt32LittleEndian(length)];
-            offset += Part.Read(offset, batch);
+            byte[] batch = ReadBytes(offset + sizeof(int), BinaryPrimitives.ReadUInt32LittleEndian(ReadBytes(offset, sizeof(int))));
+            offset += sizeof(int) + batch.Length;
             foreach ((Entry, SavedAnswer) entry in Decode(batch))
                 yield return entry;
         }
+    }
+
+    private byte[] ReadBytes(long offset, uint count)
+    {
+        byte[] bytes = new byte[count <= Math.Min(Part.Length - offset, Array.MaxLength) ? count : 0];
+        bool isWhole = count > 0 && Part.Read(offset, bytes) == count;
+        uint checksum = Crc32C.Of(bytes);
+        return isWhole && (_checksums.TryAdd(offset, checksum) || _checksums[offset] == checksum)
+            ? bytes
+            : throw BackupFormat.Damaged(Part.Path, "it changed while it was read");
     }
 
     private static byte[] Take(ArrayBufferWriter<byte> batch)

@@ -2,6 +2,7 @@ using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Recovery;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Recovery;
 
@@ -31,6 +32,34 @@ public sealed class RestorePointTests
 
         foreach (ulong outside in (ulong[])[first - 1, calls[^1].Index + 1])
             Assert.Contains($"indexes {first} to {calls[^1].Index}", Refusal(backup, new RestorePoint(Index: outside)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_backup_that_changes_after_its_check_ends_the_restore_and_no_node_starts_from_it(bool isCut)
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        cluster.Issue("the ticket");
+        byte[] saved = cluster.OpenBackup(cluster.Leader).ToBytes();
+        using var file = new MemoryStream(saved);
+        BackupFile backup = BackupFile.Read(file, "b");
+        IReadOnlyList<SavedRange> kept = new RestorePoint().Cut(backup);
+
+        int argument = saved.AsSpan().IndexOf("the ticket"u8);
+        if (isCut)
+            file.SetLength(argument);
+        else
+            saved[argument] = (byte)'T';
+        TestNode node = cluster.Leader;
+        node.Kill();
+        node.Wipe();
+        var restore = new BackupRestore(node.Disk, new SeededRandom(1), _ => node.Store);
+
+        Assert.Matches(
+            "it changed while it was read. The restore is incomplete",
+            Assert.Throws<StorageFailedException>(() => restore.Run(backup, "/data", node.Name, kept)).Message);
+        Assert.False(node.Disk.FileExists("/data/node.json"));
     }
 
     [Theory]

@@ -107,7 +107,8 @@ public sealed class DataDirectory : IDisposable
         {
             throw new StorageFailedException(
                 $"The data directory {Path} holds data but no node.json, so it isn't known which node's data it is. "
-                + $"Restore node.json from a backup. {Advice.ReplaceNode}");
+                + "If a restore was interrupted, empty the directory and repeat the restore. Otherwise put the node's own node.json back. "
+                + Advice.ReplaceNode);
         }
 
         return identity;
