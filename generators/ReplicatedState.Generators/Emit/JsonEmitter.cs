@@ -131,7 +131,7 @@ internal static class JsonEmitter
             return $"{Member}.Hole";
         string? known = member.IsSetByConstructor ? member.Initializer : member.DefaultValue ?? member.Initializer;
         bool isLeftToDecoder = member is { HasInitializer: true, IsRepeatable: true, Role: MemberRole.Assignment };
-        known ??= isLeftToDecoder ? null : member.PortableInitializer;
+        known ??= member.PortableInitializer;
 
         // The member refuses null, so only the decoder can pass it to the constructor, and does so for a missing last member.
         // A plain constructor, which has no creation of its own, would store it.
@@ -147,10 +147,7 @@ internal static class JsonEmitter
                 ? Lambda(codecs.Write(member.Type, $"new {type.TypeName}().{Escaped(member.Name)}"))
             : null;
         return NewMember(
-            type.IsNamed ? member.Key : member.Name,
-            member.Type,
-            write,
-            mayBeLeftOut: (write is null && isLeftToDecoder) || IsComputed(type, member));
+            type.IsNamed ? member.Key : member.Name, member.Type, write, mayBeLeftOut: isLeftToDecoder || IsComputed(type, member));
     }
 
     /// <summary>

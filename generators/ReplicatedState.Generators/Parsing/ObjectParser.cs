@@ -98,7 +98,8 @@ internal static class ObjectParser
             members.Add(isNamed ? member with { Key = ObjectMembers.NameOf(slot) } : member);
         }
 
-        if (constructor.Parameters.Length != members.Count(static member => member.Role == MemberRole.Constructor))
+        if (!members.Where(static member => member.Role == MemberRole.Constructor).Select(static member => member.Position)
+            .OrderBy(static position => position).SequenceEqual(Enumerable.Range(0, constructor.Parameters.Length)))
         {
             reason = "has a constructor with parameters that are not encoded";
             return null;
@@ -237,8 +238,14 @@ internal static class ObjectParser
             ?? usable.OrderByDescending(static constructor => constructor.Parameters.Length).FirstOrDefault();
     }
 
-    /// <summary>Whether a constructor's parameter has the name of a member, in any case, and its type.</summary>
+    /// <summary>Whether a constructor's parameter has the name of a member, in any case, and its type. The exact name wins.</summary>
     public static bool Matches(IParameterSymbol parameter, ISymbol slot) =>
+        Resembles(parameter, slot)
+        && (parameter.Name == slot.Name
+            || parameter.ContainingSymbol is not IMethodSymbol method
+            || !method.Parameters.Any(other => other.Name == slot.Name && Resembles(other, slot)));
+
+    private static bool Resembles(IParameterSymbol parameter, ISymbol slot) =>
         string.Equals(parameter.Name, slot.Name, StringComparison.OrdinalIgnoreCase)
         && SymbolEqualityComparer.Default.Equals(parameter.Type, slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type);
 }

@@ -139,7 +139,7 @@ internal sealed class JsonMembers
         else if (member.Default is { } write)
             write(ref writer);
         else if (member.MayBeLeftOut)
-            throw scope.Refusal($"lacks '{member.Name}', which can be left out only if nothing after it is given");
+            throw scope.Refusal($"lacks '{member.Name}', which can't be left out because other members follow it");
         else if (scope.MayBeLacking(member.Use))
             writer.WriteNil();
         else

@@ -88,9 +88,7 @@ internal sealed class JsonScope(JsonType[] types, string call)
     public InvalidCommandException RefusalAt(string path, string what) =>
         new($"The payload doesn't fit {call}: {path} {what}.");
 
-    private bool TryDescend() => ++_depth <= ValueFormat.DepthMax && RuntimeHelpers.TryEnsureSufficientExecutionStack();
-
-    private static string Describe(JsonElement found) => found.ValueKind switch
+    public static string Describe(JsonElement found) => found.ValueKind switch
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => $"an array of {found.GetArrayLength()} elements",
@@ -101,4 +99,6 @@ internal sealed class JsonScope(JsonType[] types, string call)
         JsonValueKind.Null => "null",
         _ => "nothing",
     };
+
+    private bool TryDescend() => ++_depth <= ValueFormat.DepthMax && RuntimeHelpers.TryEnsureSufficientExecutionStack();
 }

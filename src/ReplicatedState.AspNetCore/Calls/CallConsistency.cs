@@ -40,12 +40,14 @@ internal static class CallConsistency
     {
         string? parameter = request.Parameter(LevelName);
         string? header = request.Header(CallHeaders.Consistency);
-        if (parameter is not null && header is not null && !Is(parameter, header))
+        if (parameter is not null && header is not null && !Is(parameter, header) && !(IsLocal(parameter) && IsLocal(header)))
             throw new InvalidConsistencyException(
                 $"The address asks for the consistency '{Shorten(parameter)}', and the header {CallHeaders.Consistency} for "
                 + $"'{Shorten(header)}'.");
         return parameter ?? header;
     }
+
+    private static bool IsLocal(string level) => Is(level, "local") || Is(level, "eventual");
 
     private static ReadConsistency ReadBound(string bound)
     {

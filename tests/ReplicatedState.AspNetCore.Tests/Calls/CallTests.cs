@@ -77,6 +77,11 @@ public sealed class CallTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Two_names_of_one_consistency_are_no_contradiction() => Assert.Equal(
+        """{"result":0}""",
+        (await _node.ReadAsync("""{"article": "ink"}""", "?consistency=local", ("X-Consistency-Level", "Eventual"))).Text);
+
+    [Fact]
     public async Task A_URL_and_a_header_that_contradict_each_other_are_refused() => Assert.Equal(
         "The address asks for the consistency 'local', and the header X-Consistency-Level for 'lease'.",
         (await _node.ReadAsync("""{"article": "ink"}""", "?consistency=local", ("X-Consistency-Level", "lease")))["error"].GetString());

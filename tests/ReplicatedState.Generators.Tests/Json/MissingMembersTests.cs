@@ -38,6 +38,29 @@ public sealed class MissingMembersTests
         "record R(S<int> A); public record S<T>(T Item) { public enum E { X, Y } public E? Order { get; init; } = E.Y; }",
         """{"a": {"item": 1, "order": "y"}}""",
         "91 92 01 01")]
+    [InlineData("record R(int A) { public List<string>? B { get; init; } = [\"b\", string.Empty]; }", """{"a": 1}""", "92 01 92 A162 A0")]
+    [InlineData("record R(int A) { public List<int>? B { get; init; } = new List<int>(); }", """{"a": 1}""", "92 01 90")]
+    [InlineData("record R(int A) { public Uri? B { get; init; } = new(\"b\", UriKind.Relative); }", """{"a": 1}""", "92 01 92 02 A162")]
+    [InlineData(
+        "record R(int A) { public System.Collections.Immutable.ImmutableList<int>? B { get; init; } = "
+        + "System.Collections.Immutable.ImmutableList<int>.Empty; }",
+        """{"a": 1}""",
+        "92 01 90")]
+    [InlineData(
+        "record R(int A) { public int? B { get; init; } = S.Limit; } static class S { public static readonly int Limit = 9; }",
+        """{"a": 1}""",
+        "92 01 09")]
+    [InlineData(
+        "record R(S<int> A); public record S<T>(T Item) { public List<T> B { get; init; } = new List<T>(); }",
+        """{"a": {"item": 1, "b": [2]}}""",
+        "91 92 01 9102")]
+    [InlineData(
+        "record R(int A) { public List<int>? B { get; set; } = [2]; public string? C { get; set; } }", """{"a": 1}""", "93 01 9102 C0")]
+    [InlineData(
+        "class R(int a) { public int A { get; } = a; public int B { get; set; } = 2 + 3; public int C { get; set; } = 3 + 3; }",
+        """{"a": 1, "c": 2}""",
+        "93 01 05 02")]
+    [InlineData("record R(int Mb, int MB = 2)", """{"Mb": 1}""", "92 01 02")]
     [InlineData("record R() : S(0); public record S(int? B)", "{}", "91 00")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
@@ -189,9 +212,15 @@ public sealed class MissingMembersTests
     [InlineData(
         "record R(int A) { public int B { get; init; } = A; }", """{"a": 1}""", "lacks 'b', a whole number from -2147483648 to 2147483647")]
     [InlineData(
-        "class R(int a) { public int A { get; } = a; public int B { get; set; } = 2 + 3; public int C { get; set; } = 3 + 3; }",
+        "class R(int a) { public int A { get; } = a; public int B { get; set; } = a + 3; public int C { get; set; } = 3 + 3; }",
         """{"a": 1, "c": 2}""",
-        "lacks 'b', which can be left out only if nothing after it is given")]
+        "lacks 'b', which can't be left out because other members follow it")]
+    [InlineData(
+        "record R(int A) { public int B { get; set; } = A; public string? C { get; set; } }",
+        """{"a": 1}""",
+        "lacks 'b', which can't be left out because other members follow it")]
+    [InlineData(
+        "record R(int A) { static readonly string C = \"c\"; public string B { get; init; } = C; }", """{"a": 1}""", "lacks 'b', text")]
     [InlineData(
         "class R { public R() => A = 7; public int A { get; set; } public int B { get; set; } }",
         "{}",

@@ -30,11 +30,10 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
 
     internal override void Encode(JsonElement json, ref MessagePackWriter writer, JsonScope scope)
     {
-        if (json.ValueKind != JsonValueKind.Object
-            || !JsonText.TryFind(json, Discriminator, out JsonElement label)
-            || Find(label) is not { } found)
+        if (json.ValueKind != JsonValueKind.Object || !JsonText.TryFind(json, Discriminator, out JsonElement label))
             throw scope.Mismatch(Expected, json);
-        (int number, JsonTypeUse use) = found;
+        (int number, JsonTypeUse use) = Find(label)
+            ?? throw scope.Refusal($"has the \"{Discriminator}\" {JsonScope.Describe(label)}, and must be {Expected}");
         writer.WriteArrayHeader(2);
         writer.Write(number);
         if (IsInline(scope[use]) is { } members)
