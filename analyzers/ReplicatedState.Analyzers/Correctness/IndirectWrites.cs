@@ -113,7 +113,10 @@ internal sealed class IndirectWrites(SourceValues source)
             IMemberReferenceOperation member when IsState(member.Member) => member.Member,
             IMemberReferenceOperation member when IsIgnored(member.Member) => null,
             IPropertyReferenceOperation { Property.GetMethod: { } getter }
-                when !ObjectRoots.IsOfFramework(getter) && !Accessors.ReturnsItsField(getter) => null, // it may return a copy
+                when !ObjectRoots.IsOfFramework(getter) && !Accessors.ReturnsItsField(getter) => // it may return a copy
+                source.ReturnedBy(getter)
+                    .Select(returned => RootOf(returned.Value, returned.Body, isElement, depth + 10))
+                    .FirstOrDefault(static root => root is not null && IsState(root)),
             IMemberReferenceOperation member => Next(member.Instance, member is IPropertyReferenceOperation { Property.IsIndexer: true }),
             IArrayElementReferenceOperation slice when StateWrites.IsSlice(slice) => isElement ? Next(slice.ArrayReference, true) : null,
             IArrayElementReferenceOperation element => Next(element.ArrayReference, true),

@@ -17,6 +17,9 @@ internal sealed class BodyFacts
     /// <summary>The methods, and the fields and properties with initializers, that it uses directly; in the order of the source.</summary>
     public List<ISymbol> Calls { get; } = [];
 
+    /// <summary>The methods that the compiler calls for it, such as the <c>Dispose</c> of a <c>using</c>.</summary>
+    public List<ISymbol> ImplicitCalls { get; } = [];
+
     /// <summary>The places where it writes state, each with the member.</summary>
     public List<StateWrite> Writes { get; } = [];
 
@@ -25,6 +28,12 @@ internal sealed class BodyFacts
 
     /// <summary>Hazards that exist only if other code does certain things.</summary>
     public List<PossibleHazard> PossibleHazards { get; } = [];
+
+    /// <summary>The static objects that it stores in the state.</summary>
+    public List<(Hazard Hazard, HeldType Stored)> StoredStatics { get; } = [];
+
+    /// <summary>The objects of the state that it changes in place.</summary>
+    public HashSet<HeldType> ChangedTypes { get; } = [];
 
     /// <summary>How it uses objects that may have other holders too.</summary>
     public SharedUses Uses { get; } = new();

@@ -129,6 +129,8 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
         UnorderedEnumeration.Inspect(operation, body, facts);
         SortOrders.Inspect(operation, facts);
         StateWrites.Inspect(operation, body, facts);
+        ChangedTypes.Inspect(operation, body, facts);
+        ImplicitCalls.Inspect(operation, facts);
         CacheWrites.Inspect(operation, body, facts);
         OutsideObjects.Inspect(operation, facts);
         ReplacedComparer.Inspect(operation, body, facts);

@@ -20,8 +20,8 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
         var queue = new Queue<ISymbol>();
         ISymbol[] declared = [.. roots];
 
-        // What only a partial root, or the static form of an extension member, reaches is a warning, because released programs with it
-        // have to keep compiling.
+        // What only a partial root, an implicit call or the static form of an extension member reaches is a warning, because released
+        // programs with it have to keep compiling.
         List<(ISymbol Symbol, ISymbol? From)> uncertain = [.. declared.OfType<IMethodSymbol>()
             .Select(static root => root.PartialImplementationPart).OfType<ISymbol>().Select(AsRoot)];
         return [.. Search(declared.Select(AsRoot), isCertain: true), .. Search(uncertain, isCertain: false)];
@@ -40,17 +40,26 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
                     yield return new Reached(symbol, facts, cameFrom, isCertain);
                     foreach (ISymbol call in facts.Calls)
                         Visit(call, symbol);
+                    foreach (ISymbol call in facts.ImplicitCalls)
+                        VisitAsUncertain(call, symbol);
                 }
                 else if (ExtensionBlocks.MemberBehind(symbol) is { } member)
                 {
-                    if (isCertain)
-                        uncertain.Add((member, cameFrom[symbol]));
-                    else
-                        Visit(member, cameFrom[symbol]);
+                    VisitAsUncertain(member, cameFrom[symbol]);
                 }
 
                 foreach (ISymbol implied in Implied(symbol))
                     Visit(implied, symbol);
+                foreach (ISymbol call in ImplicitCalls.Of(symbol))
+                    VisitAsUncertain(call, symbol);
+            }
+
+            void VisitAsUncertain(ISymbol symbol, ISymbol? from)
+            {
+                if (isCertain)
+                    uncertain.Add((symbol, from));
+                else
+                    Visit(symbol, from);
             }
         }
 
@@ -69,7 +78,7 @@ internal sealed class CallGraph(IReadOnlyDictionary<ISymbol, BodyFacts> bodies)
     /// </summary>
     private IEnumerable<ISymbol> Implied(ISymbol symbol)
     {
-        if (symbol is not IMethodSymbol method)
+        if (symbol is not IMethodSymbol method || ImplicitCalls.IsCopyConstructor(method))
             yield break;
         if (method.MethodKind == MethodKind.Constructor)
         {

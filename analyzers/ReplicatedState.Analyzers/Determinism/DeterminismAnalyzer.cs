@@ -86,6 +86,7 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         var calling = new HashSet<Hazard>();
         Reached[] all = [.. graph.Reach(roots)];
         ReportPossibleHazards(context, graph, all);
+        ReportStoredStatics(context, all);
         OutsideObjects.Report(context, bodies, all);
         Reached[] queried = [.. graph.Reach(Queries(machines))];
         HashSet<Hazard> certainInQueries =
@@ -106,6 +107,20 @@ public sealed class DeterminismAnalyzer : DiagnosticAnalyzer
         {
             foreach (Hazard hazard in reached.Facts.Hazards.Where(hazard => IsNestedCall(hazard) && !calling.Contains(hazard)))
                 context.ReportDiagnostic(reached.ToDiagnostic(hazard));
+        }
+    }
+
+    private static void ReportStoredStatics(CompilationAnalysisContext context, Reached[] all)
+    {
+        HashSet<HeldType> changed = [.. all.SelectMany(static reached => reached.Facts.ChangedTypes)];
+        foreach (Reached reached in all)
+        {
+            HashSet<Location> reported = [.. reached.Facts.Hazards.Select(static hazard => hazard.Location)];
+            foreach ((Hazard hazard, HeldType stored) in reached.Facts.StoredStatics)
+            {
+                if (changed.Contains(stored) && reported.Add(hazard.Location))
+                    context.ReportDiagnostic(reached.ToDiagnostic(hazard));
+            }
         }
     }
 

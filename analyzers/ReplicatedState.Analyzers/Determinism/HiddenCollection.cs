@@ -129,9 +129,10 @@ internal static class HiddenCollection
             {
                 "List" or "LinkedList" or "Collection" or "ReadOnlyCollection" or "ImmutableArray" or "ImmutableList" or "IList"
                     or "ICollection" or "IReadOnlyList" or "IReadOnlyCollection" => Kind.Sequence,
-                "HashSet" or "ImmutableHashSet" or "FrozenSet" or "ISet" or "IReadOnlySet" => Kind.HashSet,
+                "HashSet" or "ImmutableHashSet" or "FrozenSet" or "ReadOnlySet" or "ISet" or "IReadOnlySet" => Kind.HashSet,
                 "SortedSet" or "ImmutableSortedSet" => Kind.SortedSet,
-                "Dictionary" or "ImmutableDictionary" or "FrozenDictionary" or "IDictionary" or "IReadOnlyDictionary" => Kind.Map,
+                "Dictionary" or "ImmutableDictionary" or "FrozenDictionary" or "ReadOnlyDictionary" or "IDictionary"
+                    or "IReadOnlyDictionary" => Kind.Map,
                 "SortedDictionary" or "SortedList" or "ImmutableSortedDictionary" => Kind.SortedMap,
                 "OrderedDictionary" => Kind.OrderedMap,
                 _ => Kind.Unknown,

@@ -33,6 +33,8 @@ internal static class ObjectRoots
                 case IMemberReferenceOperation { Member: IFieldSymbol or IPropertySymbol } member:
                     if (member.Member.HasAttribute(KnownNames.StateAttribute))
                         return new ObjectRoot(member.Member, null, levels);
+                    if (StaticState.HoldsOneObject(member.Member))
+                        return new ObjectRoot(null, null, levels) { Static = member.Member };
                     if (member is IPropertyReferenceOperation { Property.IsIndexer: true } || !IsView(member.Member))
                         levels++;
                     operation = member.Instance;
@@ -140,5 +142,8 @@ internal static class ObjectRoots
 /// </param>
 internal readonly record struct ObjectRoot(ISymbol? Member, ISymbol? Variable, int Levels)
 {
-    public bool IsKnown => Member is not null || Variable is not null;
+    /// <summary>The read-only static field or property, or null.</summary>
+    public ISymbol? Static { get; init; }
+
+    public bool IsKnown => Member is not null || Variable is not null || Static is not null;
 }

@@ -15,6 +15,12 @@ internal static class SharedState
 {
     public static void Inspect(Body body, BodyFacts facts)
     {
+        if (body.Block is ISymbolInitializerOperation initializer && body.Owner.HasAttribute(KnownNames.StateAttribute))
+        {
+            foreach (SharedPart part in SharedParts.Of(initializer.Value, body))
+                StaticState.InspectStored(part, body.Owner, facts);
+        }
+
         if (ReplacedComparer.IsConstruction(body.Owner) && body.Owner is not IMethodSymbol)
             return;
         var before = new List<(Store Store, SharedPart Part)>();
@@ -27,7 +33,10 @@ internal static class SharedState
                     : [.. store.IsSequence ? SharedParts.ElementsOf(store.Value, body) : SharedParts.Of(store.Value, body)];
                 foreach (SharedPart part in parts)
                 {
-                    if (SharedPlaces(store, part, parts, before, body) is { } shared
+                    StaticState.InspectStored(part, store.Member, facts);
+                    UnorderedEnumeration.InspectStored(part, body, facts);
+                    if (part.Root.Static is null
+                        && SharedPlaces(store, part, parts, before, body) is { } shared
                         && !facts.Hazards.Any(hazard =>
                             hazard.Rule == DeterminismRules.AliasedState && store.Value.Syntax.Span.Contains(hazard.Location.SourceSpan)))
                     {

@@ -39,6 +39,23 @@ internal static class StaticState
             InspectChange(reference, body, facts);
     }
 
+    /// <summary>Whether a member is a static variable of the project that can't be assigned, and isn't declared as safe.</summary>
+    public static bool HoldsOneObject(ISymbol member) =>
+        member.IsStatic
+        && IsInSource(member)
+        && !member.HasAttribute(KnownNames.DeterministicSafeAttribute)
+        && (member is IFieldSymbol { IsReadOnly: true } || (member is IPropertySymbol { SetMethod: null } value && IsAutomatic(value)));
+
+    /// <summary>A static object that is stored in the state is a hazard if a command changes it there.</summary>
+    public static void InspectStored(SharedPart part, ISymbol holder, BodyFacts facts)
+    {
+        if (part.Root.Static is null || (part.Source is IMemberReferenceOperation read && StateWrites.ReturnsCopy(read.Member)))
+            return;
+        SyntaxNode place = part.Source.Syntax;
+        var hazard = new Hazard(DeterminismRules.MutableStatic, place.GetLocation(), BodyFacts.Shorten(place), "", IsCertain: false);
+        facts.StoredStatics.Add((hazard, new HeldType(holder, part.Type)));
+    }
+
     private static bool IsAutomatic(IPropertySymbol property) =>
         property.ContainingType.GetMembers()
             .OfType<IFieldSymbol>()
@@ -67,8 +84,18 @@ internal static class StaticState
         IMemberReferenceOperation member when member.Instance == part => StateWrites.IsTarget(member) || MayBeChanged(member, body),
         IArrayElementReferenceOperation element when element.ArrayReference == part && !StateWrites.IsSlice(element) =>
             StateWrites.IsTarget(element) || MayBeChanged(element, body),
+        IConversionOperation { OperatorMethod: null } or ICoalesceOperation or IConditionalOperation when IsObject(part) =>
+            MayBeChanged(part.Parent, body),
+        IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } }
+            when IsObject(part) && !body.IsAssigned(local) =>
+            body.Block.Descendants().OfType<ILocalReferenceOperation>()
+                .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, local) && body.EarlierValueOf(use) is not null)
+                .Any(use => MayBeChanged(use, body)),
         _ => false,
     };
+
+    private static bool IsObject(IOperation part) =>
+        part.Type?.IsReferenceType == true && !(part is IMemberReferenceOperation read && StateWrites.ReturnsCopy(read.Member));
 
     private static bool IsChanged(IOperation reference) => reference.Parent switch
     {

@@ -58,6 +58,17 @@ internal static class UnorderedEnumeration
         }
     }
 
+    /// <summary>Checks a part of a value that is stored in the state, for a variable with a copy.</summary>
+    public static void InspectStored(SharedPart part, Body body, BodyFacts facts)
+    {
+        if (part is { Extent: SharedExtent.One, Source: ILocalReferenceOperation variable }
+            && body.ValueOf(variable.Local) is { } value
+            && UnorderedSources.IsCopy(value, body)
+            && !body.IsSorted(variable.Local)
+            && !facts.Hazards.Exists(hazard => hazard.Location == variable.Syntax.GetLocation()))
+            Report(variable.Syntax, "the copy keeps this order", facts);
+    }
+
     private static void InspectCall(IInvocationOperation call, Body body, BodyFacts facts)
     {
         IMethodSymbol method = call.TargetMethod;
@@ -88,6 +99,7 @@ internal static class UnorderedEnumeration
         else if (method.ContainingType?.SpecialType == SpecialType.System_String && method.Name is "Join" or "Concat"
             || method.Name == "AppendJoin"
             || method.ContainingType?.ToMetadataName() == "System.Random"
+            || method is { Name: "AddRange" or "InsertRange", ContainingType.Name: "ImmutableList" or "ImmutableArray" }
             || StateWrites.IsMutator(call) && !UnorderedSources.IsKeyed(call.Instance!.Type))
         {
             foreach (IArgumentOperation argument in call.Arguments
@@ -157,6 +169,8 @@ internal static class UnorderedEnumeration
         {
             case IVariableInitializerOperation or IForEachLoopOperation:
             case IArgumentOperation { Parent: IInvocationOperation call } when UnorderedSources.IsLinq(call.TargetMethod):
+            case IArgumentOperation { Parent: IInvocationOperation { Instance.Type: var set } merge }
+                when UnorderedSources.IsKeyed(set) && merge.TargetMethod.Name.EndsWith("With", StringComparison.Ordinal):
             case IPropertyReferenceOperation { Property.Name: "Count" or "Length" }:
                 return;
             default:

@@ -112,7 +112,7 @@ internal static class UnorderedSources
             case ILocalReferenceOperation local:
                 return body.ValueOf(local.Local) is { } value
                     ? IsUnordered(value, body, depth + 1)
-                    : body.SourceOf(local.Local) is not null;
+                    : body.SourceOf(local.Local) is not null || IsRemovedValue(local.Local, body);
             case IObjectCreationOperation creation:
                 return creation.Arguments.Any(argument => argument.Parameter?.Ordinal == 0 && IsUnordered(argument.Value, body, depth + 1));
             case ICollectionExpressionOperation collection:
@@ -123,10 +123,29 @@ internal static class UnorderedSources
                 return IsUnordered(Source(call), body, depth + 1);
             case IConditionalOperation conditional:
                 return IsUnordered(conditional.WhenTrue, body, depth + 1) || IsUnordered(conditional.WhenFalse, body, depth + 1);
+            case IMemberReferenceOperation { Member: var table } when StaticState.HoldsOneObject(table):
+                return body.Source?.InitialOf(table) is not { Count: > 0 } initial
+                    || initial.Any(first => IsUnordered(first.Value, first.Body, depth + 6));
             default:
-                return true;
+                return !IsPartOfArgument(operation, body);
         }
     }
+
+    /// <summary>Only a command's own arguments are known to come from the log. A helper may get an object of the state.</summary>
+    private static bool IsPartOfArgument(IOperation table, Body body) =>
+        body.Owner.HasAttribute(KnownNames.CommandAttribute)
+        && ObjectRoots.Of(table, body).Variable is IParameterSymbol argument
+        && SymbolEqualityComparer.Default.Equals(argument.ContainingSymbol, body.Owner)
+        && !body.IsAssigned(argument);
+
+    /// <summary>On sorted dictionaries and interfaces, <c>Remove(key, out var value)</c> is an extension method.</summary>
+    private static bool IsRemovedValue(ILocalSymbol local, Body body) => body.Block.Descendants().Any(operation =>
+        operation is ILocalReferenceOperation
+        {
+            IsDeclaration: true,
+            Parent.Parent.Parent: IInvocationOperation { TargetMethod: { Name: "Remove", ContainingType.Name: "CollectionExtensions" } }
+        } declared
+        && SymbolEqualityComparer.Default.Equals(declared.Local, local));
 
     /// <summary>Whether a hash table enumerates by hash code. Then even the same history gives another order in another process.</summary>
     private static bool EnumeratesByHashCode(ITypeSymbol type)

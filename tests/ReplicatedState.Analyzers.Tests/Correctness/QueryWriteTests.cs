@@ -106,6 +106,7 @@ public sealed class QueryWriteTests
     [InlineData("[State] private SortedDictionary<int, int> _sorted = []; [Query] public bool Read() => ⟦_sorted.TryAdd(1, 0)⟧;")]
     [InlineData("[State] private SortedDictionary<int, int> _sorted = []; [Query] public bool Read() => ⟦_sorted.Remove(1, out _)⟧;")]
     [InlineData("[State] private List<int> _list = []; [Query] public int Read() => ⟦_list[^1]⟧++;")]
+    [InlineData("[State] private List<int> _list = []; List<int> Items => _list; [Query] public void Read() => ⟦Items.Sort()⟧;")]
     [InlineData("[State] private int[] _all = []; [Query] public void Read() => ⟦Random.Shared.Shuffle(_all)⟧;")]
     [InlineData("[Query] public void Read(string a) { var all = _items.GetValueOrDefault(a) ?? throw new Exception(); ⟦all.Clear()⟧; }")]
     [InlineData(

@@ -33,6 +33,12 @@ public sealed class HiddenCollectionTests
         "[State] private IReadOnlyDictionary<string, int> _a = new Dictionary<string, int>(); "
         + "[Command] public void Load(Dictionary<string, int> prices) => _a = ⟦prices.ToFrozenDictionary()⟧;")]
     [InlineData("[State] private IReadOnlyDictionary<string, int> _a = ⟦new SortedDictionary<string, int>(StringComparer.Ordinal)⟧;")]
+    [InlineData(
+        "[State] private IReadOnlyDictionary<string, int> _a = new Dictionary<string, int>(); "
+        + "[Command] public void Load(Dictionary<string, int> prices) => _a = ⟦prices.AsReadOnly()⟧;")]
+    [InlineData(
+        "[State] private IReadOnlySet<int> _a = new HashSet<int>(); "
+        + "[Command] public void Load(HashSet<int> all) => _a = ⟦all.AsReadOnly()⟧;")]
     [InlineData("[State] private IReadOnlySet<int> _a = ⟦FrozenSet<int>.Empty⟧;")]
     [InlineData("[State] private IImmutableSet<int> _a = ⟦ImmutableSortedSet<int>.Empty⟧;")]
     [InlineData(
