@@ -26,6 +26,18 @@ public sealed class WindowsRulesTests
         Assert.Equal(isUnsupported, WindowsRules.IsUnsupported(error));
 
     [Theory]
+    [InlineData(21)] // ERROR_NOT_READY
+    [InlineData(53)] // ERROR_BAD_NETPATH
+    [InlineData(1117)] // ERROR_IO_DEVICE
+    public void A_file_that_cannot_be_reached_is_not_missing(int error)
+    {
+        Assert.Throws<IOException>(() => WindowsRules.UnlessMissing(() => throw Failure(error)));
+
+        Assert.Null(WindowsRules.UnlessMissing(static () => throw new FileNotFoundException()));
+        Assert.Null(WindowsRules.UnlessMissing(static () => throw new DirectoryNotFoundException()));
+    }
+
+    [Theory]
     [InlineData(5)]
     [InlineData(32)]
     [InlineData(33)]

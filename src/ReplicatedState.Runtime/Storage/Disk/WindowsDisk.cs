@@ -35,10 +35,10 @@ public sealed partial class WindowsDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => new FileInfo(path).Exists;
+    public bool FileExists(string path) => AttributesOf(path)?.HasFlag(FileAttributes.Directory) == false;
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path) => AttributesOf(path)?.HasFlag(FileAttributes.Directory) == true;
 
     /// <inheritdoc/>
     public void CreateDirectory(string path) => Attempt("create the directory", path, () => Directory.CreateDirectory(path));
@@ -126,6 +126,15 @@ public sealed partial class WindowsDisk : IDisk
     private static string Native(string path) => WindowsRules.Extended(Path.GetFullPath(path));
 
     private static string NativeDirectory(string path) => WindowsRules.ExtendedDirectory(Path.GetFullPath(path));
+
+    private static FileAttributes? AttributesOf(string path)
+    {
+        FileAttributes? found = null;
+#pragma warning disable RS0030 // FileInfo takes a device that isn't ready for a missing file.
+        Attempt("look for the file", path, () => found = WindowsRules.UnlessMissing(() => File.GetAttributes(path)));
+#pragma warning restore RS0030
+        return found;
+    }
 
     /// <summary>Asks the directory itself. DriveInfo refuses a share, and measures the wrong volume below a mount point.</summary>
     private (long Free, long Total) SpaceOf(string path) =>

@@ -20,6 +20,22 @@ internal static class WindowsRules
     public static bool IsUnsupported(int error) => error is 1 or 50;
 
     /// <summary>
+    /// Null if the file or its directory is missing. <c>File.Exists</c> also denies a file on a share that is briefly unreachable, and the
+    /// node would take its data for lost.
+    /// </summary>
+    public static FileAttributes? UnlessMissing(Func<FileAttributes> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
     /// Repeats an operation for two seconds while its file seems open elsewhere: virus scanners and indexers open each new file briefly.
     /// </summary>
     /// <param name="operation">Throws an exception with the Windows error in its HResult.</param>
