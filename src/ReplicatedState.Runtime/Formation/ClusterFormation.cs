@@ -72,7 +72,7 @@ internal sealed class ClusterFormation(
             {
                 throw new StorageFailedException(
                     $"The data directory {directory.Path} holds the log of a cluster (group {group} up to entry {stored.LastIndex}, "
-                    + $"term {stored.HardState.Term}), but its node.json names none. Restore node.json from a backup. "
+                    + $"term {stored.HardState.Term}), but its node.json names none. Put the node's own node.json back. "
                     + Advice.ReplaceNode);
             }
         }

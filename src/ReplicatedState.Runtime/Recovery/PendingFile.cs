@@ -22,8 +22,9 @@ internal sealed class PendingFile : IDisposable
             path = link.ResolveLinkTarget(returnFinalTarget: true)!.FullName;
         _path = path;
         _aside = $"{path}.{Path.GetRandomFileName()[..8]}.part";
-        if (!_disk.DirectoryExists(Path.GetDirectoryName(path)!))
-            throw new StorageFailedException($"There is no directory {Path.GetDirectoryName(path)}.");
+        string directory = Path.GetDirectoryName(path) ?? path; // a missing drive has no parent
+        if (!_disk.DirectoryExists(directory))
+            throw new StorageFailedException($"There is no directory {directory}.");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
         if (OperatingSystem.IsWindows())
             options.Share = FileShare.ReadWrite; // Complete opens the file a second time

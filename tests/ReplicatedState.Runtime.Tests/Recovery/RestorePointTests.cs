@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Recovery;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
@@ -47,19 +48,23 @@ public sealed class RestorePointTests
         IReadOnlyList<SavedRange> kept = new RestorePoint().Cut(backup);
 
         int argument = saved.AsSpan().IndexOf("the ticket"u8);
-        if (isCut)
-            file.SetLength(argument);
-        else
-            saved[argument] = (byte)'T';
         TestNode node = cluster.Leader;
         node.Kill();
         node.Wipe();
-        var restore = new BackupRestore(node.Disk, new SeededRandom(1), _ => node.Store);
+        var restore = new BackupRestore(node.Disk, new SeededRandom(1), _ =>
+        {
+            if (isCut)
+                file.SetLength(argument);
+            else
+                saved[argument] = (byte)'T';
+            return node.Store;
+        });
 
         Assert.Matches(
             "it changed while it was read. The restore is incomplete",
             Assert.Throws<StorageFailedException>(() => restore.Run(backup, "/data", node.Name, kept)).Message);
-        Assert.False(node.Disk.FileExists("/data/node.json"));
+        using DataDirectory directory = DataDirectory.Open(node.Disk, "/data");
+        Assert.Contains("a restore was interrupted", Assert.Throws<StorageFailedException>(directory.ReadIdentity).Message);
     }
 
     [Theory]

@@ -106,5 +106,5 @@ internal sealed class NodeIdentityFile(IDisk disk, string path)
     }
 
     private StorageFailedException Damaged(string why, Exception? inner) =>
-        new($"The node's identity is damaged: {path}: {why}. Restore the file from a backup. {Advice.ReplaceNode}", inner);
+        new($"The node's identity is damaged: {path}: {why}. Put a copy of this node's file back. {Advice.ReplaceNode}", inner);
 }
