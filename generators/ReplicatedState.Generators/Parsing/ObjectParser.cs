@@ -98,8 +98,8 @@ internal static class ObjectParser
             members.Add(isNamed ? member with { Key = ObjectMembers.NameOf(slot) } : member);
         }
 
-        if (!members.Where(static member => member.Role == MemberRole.Constructor).Select(static member => member.Position)
-            .OrderBy(static position => position).SequenceEqual(Enumerable.Range(0, constructor.Parameters.Length)))
+        int[] positions = [.. members.Where(static member => member.Role == MemberRole.Constructor).Select(static item => item.Position)];
+        if (positions.Length != constructor.Parameters.Length)
         {
             reason = "has a constructor with parameters that are not encoded";
             return null;
@@ -122,6 +122,12 @@ internal static class ObjectParser
             is { } warning)
             types.Warn(type, warning);
         CreationModel? creation = ObjectCreation.Parse(type, slots, members, constructor, types);
+        if (creation is null && positions.Distinct().Count() < positions.Length)
+        {
+            reason = "has constructor parameters that differ only in case; name each exactly as its member";
+            return null;
+        }
+
         if (creation is { IsComplete: true } && InstanceFields.LostOfBase(type, types.Compilation) is { } ofBase)
             types.Warn(type, ofBase);
         if (!isNamed)
@@ -238,14 +244,14 @@ internal static class ObjectParser
             ?? usable.OrderByDescending(static constructor => constructor.Parameters.Length).FirstOrDefault();
     }
 
-    /// <summary>Whether a constructor's parameter has the name of a member, in any case, and its type. The exact name wins.</summary>
+    /// <summary>Whether a constructor's parameter has the name of a member, in any case, and its type. The closest name wins.</summary>
     public static bool Matches(IParameterSymbol parameter, ISymbol slot) =>
-        Resembles(parameter, slot)
-        && (parameter.Name == slot.Name
-            || parameter.ContainingSymbol is not IMethodSymbol method
-            || !method.Parameters.Any(other => other.Name == slot.Name && Resembles(other, slot)));
+        Distance(parameter, slot) is { } distance
+        && (parameter.ContainingSymbol as IMethodSymbol)?.Parameters.Any(other => Distance(other, slot) < distance) != true;
 
-    private static bool Resembles(IParameterSymbol parameter, ISymbol slot) =>
+    private static int? Distance(IParameterSymbol parameter, ISymbol slot) =>
         string.Equals(parameter.Name, slot.Name, StringComparison.OrdinalIgnoreCase)
-        && SymbolEqualityComparer.Default.Equals(parameter.Type, slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type);
+        && SymbolEqualityComparer.Default.Equals(parameter.Type, slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type)
+            ? parameter.Name.Where((letter, index) => letter != slot.Name[index]).Count()
+            : null;
 }

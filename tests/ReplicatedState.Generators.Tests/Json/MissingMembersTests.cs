@@ -61,6 +61,30 @@ public sealed class MissingMembersTests
         """{"a": 1, "c": 2}""",
         "93 01 05 02")]
     [InlineData("record R(int Mb, int MB = 2)", """{"Mb": 1}""", "92 01 02")]
+    [InlineData("class R(int mB, int mb = 2) { public int Mb { get; } = mb; public int MB { get; } = mB; }", """{"MB": 1}""", "92 02 01")]
+    [InlineData("record R(int A) { public List<string>? B { get; init; } = new List<string> { \"b\" }; }", """{"a": 1}""", "92 01 91 A162")]
+    [InlineData("record R(int A) { public Dictionary<int, int>? B { get; init; } = new() { [2] = 3 }; }", """{"a": 1}""", "92 01 81 0203")]
+    [InlineData("record R(int A) { public Dictionary<int, int>? B { get; init; } = new() { {2, 3} }; }", """{"a": 1}""", "92 01 81 0203")]
+    [InlineData("record R(int A) { public int[]? B { get; init; } = new[] { 2 }; }", """{"a": 1}""", "92 01 91 02")]
+    [InlineData(
+        "record R(int A) { public int[][]? B { get; init; } = new int[][] { Array.Empty<int>() }; }", """{"a": 1}""", "92 01 91 90")]
+    [InlineData(
+        "record R(int A) { public List<string> B { get; init; } = [S.N!]; } static class S { public static readonly string? N = \"b\"; }",
+        """{"a": 1}""",
+        "92 01 91 A162")]
+    [InlineData(
+        "record R(int A) { public int B { get; set; } = S.T.Max; } file class S { public class T { public static readonly int Max = 9; } }",
+        """{"a": 1}""",
+        "91 01")]
+    [InlineData(
+        "record R(int A) { public int B { get; set; } = int.Two; } static class S { extension(int) { public static int Two => 2; } }",
+        """{"a": 1}""",
+        "91 01")]
+    [InlineData(
+        "record R(S<K> A); public interface I { static virtual int Max => 3; } public record K(int Z) : I; "
+        + "public record S<T>(int X) where T : I { public int B { get; set; } = T.Max; }",
+        """{"a": {"x": 1}}""",
+        "91 91 01")]
     [InlineData("record R() : S(0); public record S(int? B)", "{}", "91 00")]
     [InlineData("record R(int A = 7, int B = 8)", """{"b": 1}""", "92 07 01")]
     [InlineData("record R(string? A, int B)", """{"b": 1}""", "92 C0 01")]
