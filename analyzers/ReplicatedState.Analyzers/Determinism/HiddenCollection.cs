@@ -61,7 +61,10 @@ internal static class HiddenCollection
             return null;
         if (model.Comparer != CollectionComparer.None || model.Refill == CollectionRefill.InPlace)
             return NoSnapshot(name, made);
-        if (KindOf(declared) == Kind.Sequence && IsFixed(held.Type) && KindOf(held.Type) is Kind.HashSet or Kind.Map)
+        if (KindOf(declared) == Kind.Sequence
+            && IsFixed(held.Type)
+            && KindOf(held.Type) is Kind.HashSet or Kind.Map
+            && !held.Type.Name.StartsWith("ReadOnly", StringComparison.Ordinal)) // it has the order of what it wraps
             return $"gets {WithArticle(name)}, whose order can differ between processes, but is hashed in order, so replicas would differ";
         return IsSet(held.Type)
             && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default or "StringComparer.Ordinal")

@@ -129,14 +129,14 @@ internal static class SharedParts
             return elements.Concat(Of(call.Arguments[call.Arguments.Length - 1].Value, body, depth + 1));
 
         // The last function determines what an element is replaced by: that of Select, and the second one of ToDictionary.
-        IAnonymousFunctionOperation[] functions = [.. call.Arguments
-            .Select(static argument => (Body.Unwrap(argument.Value) as IDelegateCreationOperation)?.Target)
-            .OfType<IAnonymousFunctionOperation>()];
+        IOperation[] functions = [.. call.Arguments.Select(static argument => Body.Unwrap(argument.Value))
+            .OfType<IDelegateCreationOperation>().Select(static made => made.Target)];
         bool selects = name is "Select" or "SelectMany"
             || (name.StartsWith("To", StringComparison.Ordinal) || name == "GroupBy") && functions.Length > 1;
-        return selects && functions.Length > 0
-            ? Selected(functions[functions.Length - 1], [.. elements], name == "SelectMany", body, depth)
-            : elements;
+        return !selects || functions.Length == 0 ? elements
+            : functions[functions.Length - 1] is IAnonymousFunctionOperation last
+                ? Selected(last, [.. elements], name == "SelectMany", body, depth)
+            : [];
     }
 
     /// <summary>The objects that a function returns for elements. Parts of its parameter count as parts of the elements.</summary>
@@ -146,7 +146,8 @@ internal static class SharedParts
         foreach (IOperation? result in function.Body.Operations.OfType<IReturnOperation>()
             .Select(static returned => returned.ReturnedValue))
         {
-            foreach (SharedPart part in isFlat ? ElementsOf(result, body, depth + 1) : Of(result, body, depth + 1))
+            bool givesElements = isFlat || StateWrites.IsSlice(result);
+            foreach (SharedPart part in givesElements ? ElementsOf(result, body, depth + 1) : Of(result, body, depth + 1))
             {
                 if (part.Root.Variable is not { } variable
                     || !function.Symbol.Parameters.Contains(variable, SymbolEqualityComparer.Default))
@@ -200,7 +201,9 @@ internal static class SharedParts
         if (argument.Parameter is not { } parameter
             || creation.Constructor?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not { } constructor)
             return false;
-        return constructor is RecordDeclarationSyntax || constructor.DescendantNodes().Any(node => node switch
+        return constructor is RecordDeclarationSyntax record ? !Copies(record, parameter) : constructor.DescendantNodes().Any(Stores);
+
+        bool Stores(SyntaxNode node) => node switch
         {
             AssignmentExpressionSyntax assignment => IsNamed(assignment.Right, parameter),
             EqualsValueClauseSyntax
@@ -208,8 +211,14 @@ internal static class SharedParts
                 Parent: PropertyDeclarationSyntax or VariableDeclaratorSyntax { Parent.Parent: FieldDeclarationSyntax }
             } initializer => IsNamed(initializer.Value, parameter),
             _ => false,
-        });
+        };
     }
+
+    /// <summary>Whether a positional record declares a parameter's property itself, and makes a new value for it.</summary>
+    private static bool Copies(RecordDeclarationSyntax record, IParameterSymbol parameter) =>
+        record.Members.OfType<PropertyDeclarationSyntax>().Any(property => property.Identifier.ValueText == parameter.Name
+            && property.Initializer?.Value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
+                or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });
 
     private static bool IsNamed(ExpressionSyntax value, IParameterSymbol parameter) =>
         value is IdentifierNameSyntax name && name.Identifier.ValueText == parameter.Name;

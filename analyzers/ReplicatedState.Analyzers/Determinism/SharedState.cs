@@ -18,7 +18,7 @@ internal static class SharedState
         if (body.Block is ISymbolInitializerOperation initializer && body.Owner.HasAttribute(KnownNames.StateAttribute))
         {
             foreach (SharedPart part in SharedParts.Of(initializer.Value, body))
-                StaticState.InspectStored(part, body.Owner, facts);
+                StaticState.InspectStored(part, body.Owner, body, facts);
         }
 
         if (ReplacedComparer.IsConstruction(body.Owner) && body.Owner is not IMethodSymbol)
@@ -33,7 +33,7 @@ internal static class SharedState
                     : [.. store.IsSequence ? SharedParts.ElementsOf(store.Value, body) : SharedParts.Of(store.Value, body)];
                 foreach (SharedPart part in parts)
                 {
-                    StaticState.InspectStored(part, store.Member, facts);
+                    StaticState.InspectStored(part, store.Member, body, facts);
                     UnorderedEnumeration.InspectStored(part, body, facts);
                     if (part.Root.Static is null
                         && SharedPlaces(store, part, parts, before, body) is { } shared

@@ -81,8 +81,10 @@ internal static class StateWrites
             is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
             or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });
 
-    /// <summary>Whether an array is indexed by a range, which copies it.</summary>
-    public static bool IsSlice(IArrayElementReferenceOperation element) => element.Indices[0].Type?.Name == "Range";
+    /// <summary>Whether an array or a list is indexed by a range, which copies it.</summary>
+    public static bool IsSlice(IOperation? element) =>
+        ((element as IArrayElementReferenceOperation)?.Indices[0] ?? (element as IImplicitIndexerReferenceOperation)?.Argument)
+        is { Type.Name: "Range" };
 
     /// <summary>
     /// The [State] member that contains the changed object, found through members, elements and variables; null if there is none.

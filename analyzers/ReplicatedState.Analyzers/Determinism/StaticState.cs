@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -47,9 +48,9 @@ internal static class StaticState
         && (member is IFieldSymbol { IsReadOnly: true } || (member is IPropertySymbol { SetMethod: null } value && IsAutomatic(value)));
 
     /// <summary>A static object that is stored in the state is a hazard if a command changes it there.</summary>
-    public static void InspectStored(SharedPart part, ISymbol holder, BodyFacts facts)
+    public static void InspectStored(SharedPart part, ISymbol holder, Body body, BodyFacts facts)
     {
-        if (part.Root.Static is null || (part.Source is IMemberReferenceOperation read && StateWrites.ReturnsCopy(read.Member)))
+        if (part.Root.Static is null || (part.Extent == SharedExtent.One && IsCopy(part.Source, body)))
             return;
         SyntaxNode place = part.Source.Syntax;
         var hazard = new Hazard(DeterminismRules.MutableStatic, place.GetLocation(), BodyFacts.Shorten(place), "", IsCertain: false);
@@ -69,7 +70,7 @@ internal static class StaticState
             && !SourceValues.IsInFunction(reference))
             return;
         bool isCertain = IsChanged(reference);
-        if (isCertain || MayBeChanged(reference, body))
+        if (isCertain || MayBeChanged(reference, body, new(SymbolEqualityComparer.Default)))
         {
             facts.Hazards.Add(new Hazard(
                 DeterminismRules.MutableStatic, reference.Syntax.GetLocation(), BodyFacts.Shorten(reference.Syntax), "", isCertain));
@@ -77,25 +78,33 @@ internal static class StaticState
     }
 
     /// <summary>A part may be a copy, and a method may only fill a cache.</summary>
-    private static bool MayBeChanged(IOperation part, Body body) => part.Parent switch
+    private static bool MayBeChanged(IOperation part, Body body, HashSet<ISymbol> followed) => part.Parent switch
     {
         IInvocationOperation call when call.Instance == part => StateWrites.IsMutator(call)
             || (part.Type?.IsReferenceType == true && body.Source?.ChangesItsObject(call.TargetMethod) == true),
-        IMemberReferenceOperation member when member.Instance == part => StateWrites.IsTarget(member) || MayBeChanged(member, body),
+        IMemberReferenceOperation member when member.Instance == part =>
+            StateWrites.IsTarget(member) || MayBeChanged(member, body, followed),
         IArrayElementReferenceOperation element when element.ArrayReference == part && !StateWrites.IsSlice(element) =>
-            StateWrites.IsTarget(element) || MayBeChanged(element, body),
-        IConversionOperation { OperatorMethod: null } or ICoalesceOperation or IConditionalOperation when IsObject(part) =>
-            MayBeChanged(part.Parent, body),
+            StateWrites.IsTarget(element) || MayBeChanged(element, body, followed),
+        IConversionOperation { OperatorMethod: null } or ICoalesceOperation or IConditionalOperation when IsObject(part, body) =>
+            MayBeChanged(part.Parent, body, followed),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } }
-            when IsObject(part) && !body.IsAssigned(local) =>
+            when IsObject(part, body) && !body.IsAssigned(local) && followed.Add(local) =>
             body.Block.Descendants().OfType<ILocalReferenceOperation>()
-                .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, local) && body.EarlierValueOf(use) is not null)
-                .Any(use => MayBeChanged(use, body)),
+                .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, local))
+                .TakeWhile(static use => use.Parent is not IArgumentOperation { Parameter.RefKind: RefKind.Out })
+                .Any(use => MayBeChanged(use, body, followed)),
         _ => false,
     };
 
-    private static bool IsObject(IOperation part) =>
-        part.Type?.IsReferenceType == true && !(part is IMemberReferenceOperation read && StateWrites.ReturnsCopy(read.Member));
+    private static bool IsObject(IOperation part, Body body) => part.Type?.IsReferenceType == true && !IsCopy(part, body);
+
+    private static bool IsCopy(IOperation? value, Body body) => Body.Unwrap(value) switch
+    {
+        IMemberReferenceOperation read => StateWrites.ReturnsCopy(read.Member),
+        ILocalReferenceOperation variable => IsCopy(body.EarlierValueOf(variable), body),
+        var other => StateWrites.IsSlice(other),
+    };
 
     private static bool IsChanged(IOperation reference) => reference.Parent switch
     {

@@ -99,7 +99,7 @@ internal static class UnorderedEnumeration
         else if (method.ContainingType?.SpecialType == SpecialType.System_String && method.Name is "Join" or "Concat"
             || method.Name == "AppendJoin"
             || method.ContainingType?.ToMetadataName() == "System.Random"
-            || method is { Name: "AddRange" or "InsertRange", ContainingType.Name: "ImmutableList" or "ImmutableArray" }
+            || ExtendsImmutableList(call, body)
             || StateWrites.IsMutator(call) && !UnorderedSources.IsKeyed(call.Instance!.Type))
         {
             foreach (IArgumentOperation argument in call.Arguments
@@ -122,6 +122,12 @@ internal static class UnorderedEnumeration
             UnorderedArguments.Inspect(call, body, facts);
         }
     }
+
+    /// <summary>A copy among the arguments is reported as a copy.</summary>
+    private static bool ExtendsImmutableList(IInvocationOperation call, Body body) =>
+        call.TargetMethod is { Name: "AddRange" or "InsertRange", ContainingType.Name: "ImmutableList" or "ImmutableArray" }
+        && call.Parent is not IInvocationOperation { TargetMethod.Name: "Sort" }
+        && !call.Arguments.Any(argument => Body.Unwrap(argument.Value) is IInvocationOperation made && UnorderedSources.IsCopy(made, body));
 
     private static IAnonymousFunctionOperation? FunctionOf(IArgumentOperation? argument) =>
         (Body.Unwrap(argument?.Value) as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation;
@@ -169,8 +175,10 @@ internal static class UnorderedEnumeration
         {
             case IVariableInitializerOperation or IForEachLoopOperation:
             case IArgumentOperation { Parent: IInvocationOperation call } when UnorderedSources.IsLinq(call.TargetMethod):
-            case IArgumentOperation { Parent: IInvocationOperation { Instance.Type: var set } merge }
-                when UnorderedSources.IsKeyed(set) && merge.TargetMethod.Name.EndsWith("With", StringComparison.Ordinal):
+            case IArgumentOperation { Parent: IInvocationOperation { Instance: { } set } merge }
+                when UnorderedSources.IsKeyed(set.Type)
+                    && merge.TargetMethod.Name.EndsWith("With", StringComparison.Ordinal)
+                    && StateWrites.MemberOf(set, body) is not null:
             case IPropertyReferenceOperation { Property.Name: "Count" or "Length" }:
                 return;
             default:

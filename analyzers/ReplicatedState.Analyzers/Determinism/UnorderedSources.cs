@@ -123,20 +123,10 @@ internal static class UnorderedSources
                 return IsUnordered(Source(call), body, depth + 1);
             case IConditionalOperation conditional:
                 return IsUnordered(conditional.WhenTrue, body, depth + 1) || IsUnordered(conditional.WhenFalse, body, depth + 1);
-            case IMemberReferenceOperation { Member: var table } when StaticState.HoldsOneObject(table):
-                return body.Source?.InitialOf(table) is not { Count: > 0 } initial
-                    || initial.Any(first => IsUnordered(first.Value, first.Body, depth + 6));
             default:
-                return !IsPartOfArgument(operation, body);
+                return true;
         }
     }
-
-    /// <summary>Only a command's own arguments are known to come from the log. A helper may get an object of the state.</summary>
-    private static bool IsPartOfArgument(IOperation table, Body body) =>
-        body.Owner.HasAttribute(KnownNames.CommandAttribute)
-        && ObjectRoots.Of(table, body).Variable is IParameterSymbol argument
-        && SymbolEqualityComparer.Default.Equals(argument.ContainingSymbol, body.Owner)
-        && !body.IsAssigned(argument);
 
     /// <summary>On sorted dictionaries and interfaces, <c>Remove(key, out var value)</c> is an extension method.</summary>
     private static bool IsRemovedValue(ILocalSymbol local, Body body) => body.Block.Descendants().Any(operation =>

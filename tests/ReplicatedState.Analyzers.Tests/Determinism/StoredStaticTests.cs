@@ -16,6 +16,13 @@ public sealed class StoredStaticTests
             public int Limit { get; set; }
             public void Add(int item) => Items.Add(item);
             public int Sum() => Items.Sum();
+            public List<int> Fresh => [1];
+            public static Cart Copy(Cart cart) => new([.. cart.Items]);
+        }
+
+        public sealed record Basket(List<int> Items)
+        {
+            public List<int> Items { get; } = [.. Items];
         }
 
         [ReplicatedStateMachine("m")]
@@ -23,6 +30,7 @@ public sealed class StoredStaticTests
         {
             private static readonly List<int> None = [];
             private static readonly Cart[] Templates = [new([])];
+            private static readonly int[][] Board = [[1]];
             [State] private readonly Dictionary<int, Cart> _carts = [];
             [State] private readonly Dictionary<int, List<int>> _lists = [];
 
@@ -53,9 +61,22 @@ public sealed class StoredStaticTests
     [InlineData("[State] Cart _c = Cart.Empty; [Command] public void Do() => _carts[1].Items.Add(1);")]
     [InlineData("[State] List<int> _l = [.. None]; [Command] public void Do() => _l.Add(1);")]
     [InlineData("[Command] public void Do() { _lists[1] = None; _lists.Remove(2); }")]
+    [InlineData("[State] List<int> _l = None[..]; [Command] public void Do() => _l.Add(1);")]
+    [InlineData("[State] int[][] _b = Board.Select(row => row[..]).ToArray(); [Command] public void Do() => _b[0][0]++;")]
+    [InlineData("[State] List<Cart> _l = Templates.Select(Cart.Copy).ToList(); [Command] public void Do() => _l[0].Limit++;")]
+    [InlineData("[State] Basket _b = new(None); [Command] public void Do() => _b.Items.Add(1);")]
+    [InlineData("[Command] public void Do() { var l = Cart.Empty.Fresh; _lists[1] = l; _lists[1].Add(1); }")]
+    [InlineData("[Command] public void Do() { var l = None; if (_lists.TryGetValue(1, out l)) l.Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None.ToList(); l.Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None; l = [.. l]; l.Add(1); }")]
     [InlineData("[Command] public int Do() { var l = _lists.GetValueOrDefault(1) ?? None; return l.Count; }")]
     public Task One_that_is_only_read_or_copied_is_not_reported(string members) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + members + "}");
+
+    // Following each path by itself would take 2^60 steps.
+    [Fact]
+    public Task A_variable_is_followed_once() => Diagnosis.IsSilentAsync(
+        new DeterminismAnalyzer(),
+        Head + "record Node(Node L, Node R); static readonly Node Root = null!; [Command] public void Do(bool c) { var n0 = Root; "
+        + string.Concat(Enumerable.Range(0, 60).Select(static i => $"var n{i + 1} = c ? n{i}.L : n{i}.R; ")) + "} }");
 }

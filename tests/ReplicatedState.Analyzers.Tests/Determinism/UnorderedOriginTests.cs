@@ -11,8 +11,6 @@ public sealed class UnorderedOriginTests
         [ReplicatedStateMachine("m")]
         partial class M
         {
-            private static readonly HashSet<int> Allowed = [1, 2];
-            private static readonly HashSet<int> Copied = [.. System.Collections.Immutable.ImmutableHashSet.Create(1)];
             [State] private readonly HashSet<int> _set = [];
             [State] private readonly Dictionary<int, int> _table = [];
             [State] private readonly List<Round> _rounds = [];
@@ -32,8 +30,9 @@ public sealed class UnorderedOriginTests
     [InlineData("var all = _set.ToList(); _lists.Add(1, ⟦all⟧);")]
     [InlineData("if (_sets.Remove(1, out var set)) foreach (int one in ⟦set⟧) _queue.Enqueue(one);")]
     [InlineData("_fixed = _fixed.AddRange(⟦_set⟧);")]
-    [InlineData("_queue.Enqueue(⟦Copied⟧.First());")]
-    [InlineData("round = _rounds[0]; _queue.Enqueue(⟦round.Scores⟧!.First().Key);")]
+    [InlineData("_fixed = _fixed.AddRange(⟦_set.ToList()⟧);")]
+    [InlineData("var mine = new HashSet<int>(); mine.UnionWith(⟦_set.ToList()⟧); _queue.Enqueue(mine.First());")]
+    [InlineData("round ??= _rounds[0]; _queue.Enqueue(⟦round.Scores⟧!.First().Key);")]
     [InlineData("_rounds.ForEach(old => _queue.Enqueue(⟦old.Scores⟧!.First().Key));")]
     public Task Its_order_is_reported_once(string code) => Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1008", Head + code + "}}");
 
@@ -42,7 +41,6 @@ public sealed class UnorderedOriginTests
     [InlineData("var all = _set.ToList(); _queue.Enqueue(new Round(all).Players.Count);")]
     [InlineData("var all = _set.ToList(); _sets[1] = [.. all];")]
     [InlineData("_set.UnionWith(_table.Keys.ToList());")]
-    [InlineData("_queue.Enqueue(Allowed.First());")]
-    [InlineData("_queue.Enqueue(round.Scores!.First().Key);")]
+    [InlineData("_fixed = _fixed.AddRange(_set).Sort();")]
     public Task Another_order_is_not_reported(string code) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + code + "}}");
 }
