@@ -48,7 +48,9 @@ internal static class SharedParts
             case IObjectCreationOperation creation when !IsCollection(creation.Type):
                 return creation.Arguments
                     .Where(argument => IsKept(argument, creation))
-                    .SelectMany(argument => Of(argument.Value, body, depth + 1))
+                    .SelectMany(argument => IsCopied(argument.Parameter!)
+                        ? ElementsOf(argument.Value, body, depth + 1)
+                        : Of(argument.Value, body, depth + 1))
                     .Concat(Assigned(creation.Initializer).SelectMany(assigned => Of(assigned, body, depth + 1)));
             case IObjectCreationOperation or IArrayCreationOperation or ICollectionExpressionOperation:
             case IPropertyReferenceOperation { Property: var read } when ObjectRoots.IsCopy(read) && IsCollection(read.Type):
@@ -201,9 +203,7 @@ internal static class SharedParts
         if (argument.Parameter is not { } parameter
             || creation.Constructor?.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax() is not { } constructor)
             return false;
-        return constructor is RecordDeclarationSyntax record ? !Copies(record, parameter) : constructor.DescendantNodes().Any(Stores);
-
-        bool Stores(SyntaxNode node) => node switch
+        return constructor is RecordDeclarationSyntax || constructor.DescendantNodes().Any(node => node switch
         {
             AssignmentExpressionSyntax assignment => IsNamed(assignment.Right, parameter),
             EqualsValueClauseSyntax
@@ -211,14 +211,14 @@ internal static class SharedParts
                 Parent: PropertyDeclarationSyntax or VariableDeclaratorSyntax { Parent.Parent: FieldDeclarationSyntax }
             } initializer => IsNamed(initializer.Value, parameter),
             _ => false,
-        };
+        });
     }
 
-    /// <summary>Whether a positional record declares a parameter's property itself, and makes a new value for it.</summary>
-    private static bool Copies(RecordDeclarationSyntax record, IParameterSymbol parameter) =>
-        record.Members.OfType<PropertyDeclarationSyntax>().Any(property => property.Identifier.ValueText == parameter.Name
-            && property.Initializer?.Value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
-                or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });
+    /// <summary>Whether a positional record declares a parameter's property itself, as a copy of the collection.</summary>
+    private static bool IsCopied(IParameterSymbol parameter) => IsCollection(parameter.Type)
+        && parameter.DeclaringSyntaxReferences.FirstOrDefault()?.GetSyntax().Parent?.Parent is RecordDeclarationSyntax record
+        && record.Members.OfType<PropertyDeclarationSyntax>()
+            .Any(property => property.Identifier.ValueText == parameter.Name && StateWrites.IsNewValue(property.Initializer?.Value));
 
     private static bool IsNamed(ExpressionSyntax value, IParameterSymbol parameter) =>
         value is IdentifierNameSyntax name && name.Identifier.ValueText == parameter.Name;

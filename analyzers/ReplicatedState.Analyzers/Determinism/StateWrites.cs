@@ -77,9 +77,10 @@ internal static class StateWrites
 
     /// <summary>Whether a property's expression makes a new object.</summary>
     public static bool ReturnsCopy(ISymbol member) => member.DeclaringSyntaxReferences.Any(static reference =>
-        (reference.GetSyntax() as PropertyDeclarationSyntax)?.ExpressionBody?.Expression
-            is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
-            or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } });
+        IsNewValue((reference.GetSyntax() as PropertyDeclarationSyntax)?.ExpressionBody?.Expression));
+
+    public static bool IsNewValue(ExpressionSyntax? value) => value is CollectionExpressionSyntax or BaseObjectCreationExpressionSyntax
+        or InvocationExpressionSyntax { Expression: MemberAccessExpressionSyntax { Name.Identifier.Text: "ToArray" or "ToList" } };
 
     /// <summary>Whether an array or a list is indexed by a range, which copies it.</summary>
     public static bool IsSlice(IOperation? element) =>

@@ -25,6 +25,11 @@ public sealed class StoredStaticTests
             public List<int> Items { get; } = [.. Items];
         }
 
+        public sealed record Shop(Cart[] Carts)
+        {
+            public Cart[] Carts { get; } = [.. Carts];
+        }
+
         [ReplicatedStateMachine("m")]
         partial class M
         {
@@ -41,6 +46,7 @@ public sealed class StoredStaticTests
     [InlineData("[State] Cart _c = ⟦Cart.Default⟧; [Command] public void Do() => _c.Add(1);")]
     [InlineData("[State] List<int> _l = ⟦None⟧; [Command] public void Do() => _l.Add(1);")]
     [InlineData("[State] Cart _c = new(⟦None⟧); [Command] public void Do() => _c.Items.Add(1);")]
+    [InlineData("[State] Shop _s = new(⟦Templates⟧); [Command] public void Do() => _s.Carts[0].Limit++;")]
     [InlineData("[Command] public void A() => _carts.TryAdd(1, ⟦Cart.Empty⟧); [Command] public void B() => _carts[1].Limit++;")]
     [InlineData("[Command] public void Do() { _carts[1] = ⟦Templates[0]⟧; Cart c = _carts[1]; c.Limit = 2; }")]
     [InlineData("[Command] public void Do() { var l = _lists.GetValueOrDefault(1) ?? ⟦None⟧; l.Add(1); }")]
