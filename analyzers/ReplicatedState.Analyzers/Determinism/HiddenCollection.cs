@@ -64,13 +64,19 @@ internal static class HiddenCollection
         if (KindOf(declared) == Kind.Sequence
             && IsFixed(held.Type)
             && KindOf(held.Type) is Kind.HashSet or Kind.Map
-            && !held.Type.Name.StartsWith("ReadOnly", StringComparison.Ordinal)) // it has the order of what it wraps
+            && (!held.Type.Name.StartsWith("ReadOnly", StringComparison.Ordinal) || UnorderedSources.IsUnordered(WrappedBy(held), body)))
             return $"gets {WithArticle(name)}, whose order can differ between processes, but is hashed in order, so replicas would differ";
         return IsSet(held.Type)
             && CollectionComparers.Of(held, body) is not (null or CollectionComparers.Default or "StringComparer.Ordinal")
             ? $"gets {WithArticle(name)} with a comparer, but a snapshot restores {WithArticle(made)}, which finds other elements"
             : null;
     }
+
+    /// <summary>A read-only view has the order of the collection that it wraps.</summary>
+    private static IOperation? WrappedBy(IOperation view) =>
+        view is IInvocationOperation call
+            ? UnorderedSources.Source(call)
+            : (view as IObjectCreationOperation)?.Arguments.FirstOrDefault()?.Value;
 
     private static string? Problem(IOperation held, ISymbol member, INamedTypeSymbol declared, CollectionModel model, Body body)
     {

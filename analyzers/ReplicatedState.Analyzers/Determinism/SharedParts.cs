@@ -53,6 +53,7 @@ internal static class SharedParts
                         : Of(argument.Value, body, depth + 1))
                     .Concat(Assigned(creation.Initializer).SelectMany(assigned => Of(assigned, body, depth + 1)));
             case IObjectCreationOperation or IArrayCreationOperation or ICollectionExpressionOperation:
+            case IArrayElementReferenceOperation or IImplicitIndexerReferenceOperation when StateWrites.IsSlice(value):
             case IPropertyReferenceOperation { Property: var read } when ObjectRoots.IsCopy(read) && IsCollection(read.Type):
                 return ElementsOf(value, body, depth + 1);
             case IInvocationOperation { TargetMethod.Name: var name } call
@@ -80,6 +81,8 @@ internal static class SharedParts
             return [];
         switch (sequence)
         {
+            case IConditionalOperation or ICoalesceOperation or ISwitchExpressionOperation:
+                return ReplacedComparer.Branches(sequence).SelectMany(branch => ElementsOf(branch, body, depth + 1));
             case ICollectionExpressionOperation collection:
                 return collection.Elements.SelectMany(element =>
                     element is ISpreadOperation spread ? ElementsOf(spread.Operand, body, depth + 1) : Of(element, body, depth + 1));
@@ -91,7 +94,8 @@ internal static class SharedParts
                         IsCollection(argument.Value.Type) || argument.Parameter?.Type.Name is "IEnumerable" or "IDictionary")
                     .SelectMany(argument => ElementsOf(argument.Value, body, depth + 1))
                     .Concat(Assigned(creation.Initializer).SelectMany(assigned => Of(assigned, body, depth + 1)));
-            case IInvocationOperation call when ObjectRoots.IsOfFramework(call.TargetMethod):
+            case IInvocationOperation { TargetMethod: var method } call
+                when ObjectRoots.IsOfFramework(method) && !ObjectRoots.ReturnsElement(method):
                 return OfCall(call, body, depth);
             default:
                 ObjectRoot root = ObjectRoots.Of(sequence, body);

@@ -1,6 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
 
@@ -50,8 +51,20 @@ internal static class StaticState
     /// <summary>A static object that is stored in the state is a hazard if a command changes it there.</summary>
     public static void InspectStored(SharedPart part, ISymbol holder, Body body, BodyFacts facts)
     {
-        if (part.Root.Static is null || (part.Extent == SharedExtent.One && IsCopy(part.Source, body)))
+        if (part.Root.Static is null)
             return;
+        if (part.Extent == SharedExtent.One && IsCopy(part.Source, body))
+        {
+            // The copy in a variable is a new collection, but shares its elements.
+            if (part.Source is ILocalReferenceOperation)
+            {
+                foreach (SharedPart element in SharedParts.ElementsOf(part.Source, body).Where(static e => e.Extent != SharedExtent.One))
+                    InspectStored(element, holder, body, facts);
+            }
+
+            return;
+        }
+
         SyntaxNode place = part.Source.Syntax;
         var hazard = new Hazard(DeterminismRules.MutableStatic, place.GetLocation(), BodyFacts.Shorten(place), "", IsCertain: false);
         facts.StoredStatics.Add((hazard, new HeldType(holder, part.Type)));
@@ -90,12 +103,23 @@ internal static class StaticState
             MayBeChanged(part.Parent, body, followed),
         IVariableInitializerOperation { Parent: IVariableDeclaratorOperation { Symbol: var local } }
             when IsObject(part, body) && !body.IsAssigned(local) && followed.Add(local) =>
-            body.Block.Descendants().OfType<ILocalReferenceOperation>()
-                .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, local))
-                .TakeWhile(static use => use.Parent is not IArgumentOperation { Parameter.RefKind: RefKind.Out })
-                .Any(use => MayBeChanged(use, body, followed)),
+            UsesOfFirstValue(local, body).Any(use => MayBeChanged(use, body, followed)),
         _ => false,
     };
+
+    /// <summary>An <c>out</c> argument replaces the value for the rest of its block, which may not run.</summary>
+    private static IEnumerable<IOperation> UsesOfFirstValue(ILocalSymbol local, Body body)
+    {
+        int replacedUntil = 0;
+        foreach (ILocalReferenceOperation use in body.Block.Descendants().OfType<ILocalReferenceOperation>()
+            .Where(use => SymbolEqualityComparer.Default.Equals(use.Local, local) && use.Syntax.SpanStart >= replacedUntil))
+        {
+            if (use.Parent is not IArgumentOperation { Parameter.RefKind: RefKind.Out })
+                yield return use;
+            else if (use.Syntax.FirstAncestorOrSelf<StatementSyntax>() is { } statement)
+                replacedUntil = (statement.Parent is BlockSyntax or SwitchSectionSyntax ? statement.Parent : statement).Span.End;
+        }
+    }
 
     private static bool IsObject(IOperation part, Body body) => part.Type?.IsReferenceType == true && !IsCopy(part, body);
 

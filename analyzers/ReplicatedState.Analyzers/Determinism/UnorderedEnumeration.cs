@@ -126,8 +126,12 @@ internal static class UnorderedEnumeration
     /// <summary>A copy among the arguments is reported as a copy.</summary>
     private static bool ExtendsImmutableList(IInvocationOperation call, Body body) =>
         call.TargetMethod is { Name: "AddRange" or "InsertRange", ContainingType.Name: "ImmutableList" or "ImmutableArray" }
-        && call.Parent is not IInvocationOperation { TargetMethod.Name: "Sort" }
+        && !IsSortedFully(call)
         && !call.Arguments.Any(argument => Body.Unwrap(argument.Value) is IInvocationOperation made && UnorderedSources.IsCopy(made, body));
+
+    private static bool IsSortedFully(IOperation list) =>
+        list.Parent is IInvocationOperation { TargetMethod.Name: "Sort", Arguments: { Length: <= 1 } arguments }
+        && (FunctionOf(arguments.FirstOrDefault()) is not { } comparison || ComparesUniqueKeys(comparison));
 
     private static IAnonymousFunctionOperation? FunctionOf(IArgumentOperation? argument) =>
         (Body.Unwrap(argument?.Value) as IDelegateCreationOperation)?.Target as IAnonymousFunctionOperation;
@@ -175,10 +179,7 @@ internal static class UnorderedEnumeration
         {
             case IVariableInitializerOperation or IForEachLoopOperation:
             case IArgumentOperation { Parent: IInvocationOperation call } when UnorderedSources.IsLinq(call.TargetMethod):
-            case IArgumentOperation { Parent: IInvocationOperation { Instance: { } set } merge }
-                when UnorderedSources.IsKeyed(set.Type)
-                    && merge.TargetMethod.Name.EndsWith("With", StringComparison.Ordinal)
-                    && StateWrites.MemberOf(set, body) is not null:
+            case IArgumentOperation { Parent: IInvocationOperation merge } when IsMergeWithoutOrder(merge, body):
             case IPropertyReferenceOperation { Property.Name: "Count" or "Length" }:
                 return;
             default:
@@ -187,6 +188,16 @@ internal static class UnorderedEnumeration
                 return;
         }
     }
+
+    /// <summary>A set that a command makes counts as ordered, so it must not be filled in the order of a hash table.</summary>
+    private static bool IsMergeWithoutOrder(IInvocationOperation merge, Body body) =>
+        merge is { Instance: { } set, TargetMethod.Name: var name }
+        && UnorderedSources.IsKeyed(set.Type)
+        && name.EndsWith("With", StringComparison.Ordinal)
+        && (name is "ExceptWith" or "IntersectWith"
+            || UnorderedSources.IsSorted(set.Type)
+            || UnorderedSources.IsUnordered(set, body)
+            || StateWrites.MemberOf(set, body) is not null);
 
     // The result of a query comes from one replica and isn't compared.
     private static bool IsQueryResult(ISymbol owner) => owner.HasAttribute(KnownNames.QueryAttribute);

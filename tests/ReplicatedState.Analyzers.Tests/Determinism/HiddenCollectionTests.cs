@@ -82,6 +82,9 @@ public sealed class HiddenCollectionTests
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦new HashSet<string>(StringComparer.OrdinalIgnoreCase)⟧)")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦ImmutableHashSet.Create(\"a\", \"b\")⟧)")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦FrozenSet.Create(\"a\", \"b\")⟧)")]
+    [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(⟦ImmutableHashSet.Create(\"a\", \"b\").AsReadOnly()⟧)")]
+    [InlineData(
+        "record Team(IReadOnlyCollection<int> Ids);", "new(⟦new System.Collections.ObjectModel.ReadOnlySet<int>(FrozenSet.Create(1))⟧)")]
     public Task A_collection_within_an_object_of_the_state_is_reported(string type, string value) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1022", SourceWithTeam(type, value));
 
@@ -96,6 +99,7 @@ public sealed class HiddenCollectionTests
     [InlineData("class Team { public IList<int> Ids { get; set => field = [.. value]; } = []; }", "new() { Ids = new int[9] }")]
     [InlineData("class Team { public IList<(int Id, int N)> All { get; set; } = new List<(int, int)>(); }", "new()")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(new SortedSet<string>(StringComparer.Ordinal))")]
+    [InlineData("record Team(IReadOnlyCollection<int> Ids);", "new(new SortedSet<int>().AsReadOnly())")]
     [InlineData("record Team(IList<int> Ids);", "null; [Command] public Team Show() => new(new int[9])")]
     public Task A_collection_that_is_restored_alike_or_is_no_state_is_not_reported(string type, string value) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), SourceWithTeam(type, value));

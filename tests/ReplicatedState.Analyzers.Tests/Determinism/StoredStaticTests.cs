@@ -17,6 +17,8 @@ public sealed class StoredStaticTests
             public void Add(int item) => Items.Add(item);
             public int Sum() => Items.Sum();
             public List<int> Fresh => [1];
+            public List<Cart> Parts => [.. Spare];
+            private Cart[] Spare { get; } = [];
             public static Cart Copy(Cart cart) => new([.. cart.Items]);
         }
 
@@ -35,6 +37,7 @@ public sealed class StoredStaticTests
         {
             private static readonly List<int> None = [];
             private static readonly Cart[] Templates = [new([])];
+            private static readonly Cart[][] Kinds = [];
             private static readonly int[][] Board = [[1]];
             [State] private readonly Dictionary<int, Cart> _carts = [];
             [State] private readonly Dictionary<int, List<int>> _lists = [];
@@ -51,6 +54,13 @@ public sealed class StoredStaticTests
     [InlineData("[Command] public void Do() { _carts[1] = ⟦Templates[0]⟧; Cart c = _carts[1]; c.Limit = 2; }")]
     [InlineData("[Command] public void Do() { var l = _lists.GetValueOrDefault(1) ?? ⟦None⟧; l.Add(1); }")]
     [InlineData("[Command] public void Do() { IList<int> l = ⟦None⟧; l[0] = 1; }")]
+    [InlineData("[Command] public void Do(bool c) { var l = ⟦None⟧; if (c) _lists.TryGetValue(1, out l); l!.Add(1); }")]
+    [InlineData("[State] Cart[] _l = ⟦Templates[..]⟧; [Command] public void Do() => _l[0].Limit++;")]
+    [InlineData("[State] int[][] _b = ⟦Board[1..]⟧; [Command] public void Do() => _b[0][0]++;")]
+    [InlineData("[State] Cart[] _l = []; [Command] public void Do(int n) { var part = Templates[..n]; _l = ⟦part⟧; _l[0].Limit++; }")]
+    [InlineData("[State] List<Cart> _l = []; [Command] public void Do() { var all = Cart.Empty.Parts; _l = ⟦all⟧; _l[0].Limit++; }")]
+    [InlineData("[State] Shop? _s; [Command] public void Do(bool c) { _s = new(c ? ⟦Templates⟧ : []); _s.Carts[0].Limit++; }")]
+    [InlineData("[State] Shop? _s; [Command] public void Do() { _s = new(⟦Kinds.Last()⟧); _s.Carts[0].Limit++; }")]
     public async Task It_is_a_warning(string members)
     {
         await Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1006", Head + members + "}");
@@ -73,6 +83,8 @@ public sealed class StoredStaticTests
     [InlineData("[State] Basket _b = new(None); [Command] public void Do() => _b.Items.Add(1);")]
     [InlineData("[Command] public void Do() { var l = Cart.Empty.Fresh; _lists[1] = l; _lists[1].Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None; if (_lists.TryGetValue(1, out l)) l.Add(1); }")]
+    [InlineData("[Command] public void Do(bool c) { var l = None; if (c) { _lists.TryGetValue(1, out l); l!.Add(1); } }")]
+    [InlineData("[State] int[] _row = Board[0][..]; [Command] public void Do() => _row[0]++;")]
     [InlineData("[Command] public void Do() { var l = None.ToList(); l.Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None; l = [.. l]; l.Add(1); }")]
     [InlineData("[Command] public int Do() { var l = _lists.GetValueOrDefault(1) ?? None; return l.Count; }")]

@@ -6,7 +6,11 @@ namespace ReplicatedState.Analyzers.Tests.Determinism;
 public sealed class UnorderedOriginTests
 {
     private const string Head = """
-        public sealed record Round(List<int> Players, Dictionary<int, int>? Scores = null);
+        public sealed record Round(List<int> Players, Dictionary<int, int>? Scores = null)
+        {
+            public HashSet<int> Watchers { get; init; } = [];
+            public void Kick() => Watchers.UnionWith(Scores!.Keys.ToList());
+        }
 
         [ReplicatedStateMachine("m")]
         partial class M
@@ -31,6 +35,8 @@ public sealed class UnorderedOriginTests
     [InlineData("if (_sets.Remove(1, out var set)) foreach (int one in ⟦set⟧) _queue.Enqueue(one);")]
     [InlineData("_fixed = _fixed.AddRange(⟦_set⟧);")]
     [InlineData("_fixed = _fixed.AddRange(⟦_set.ToList()⟧);")]
+    [InlineData("_fixed = _fixed.AddRange(⟦_set⟧).Sort(0, 1, null);")]
+    [InlineData("_fixed = _fixed.AddRange(⟦_set⟧).Sort((a, b) => _rounds[0].Players.Count);")]
     [InlineData("var mine = new HashSet<int>(); mine.UnionWith(⟦_set.ToList()⟧); _queue.Enqueue(mine.First());")]
     [InlineData("round ??= _rounds[0]; _queue.Enqueue(⟦round.Scores⟧!.First().Key);")]
     [InlineData("_rounds.ForEach(old => _queue.Enqueue(⟦old.Scores⟧!.First().Key));")]
@@ -42,5 +48,9 @@ public sealed class UnorderedOriginTests
     [InlineData("var all = _set.ToList(); _sets[1] = [.. all];")]
     [InlineData("_set.UnionWith(_table.Keys.ToList());")]
     [InlineData("_fixed = _fixed.AddRange(_set).Sort();")]
+    [InlineData("_fixed = _fixed.AddRange(_set).Sort((a, b) => b.CompareTo(a));")]
+    [InlineData("round.Kick();")]
+    [InlineData("var mine = new SortedSet<int>(); mine.UnionWith(_set.ToList()); _queue.Enqueue(mine.Min);")]
+    [InlineData("var mine = new HashSet<int>(round.Players); mine.ExceptWith(_set.ToList()); _queue.Enqueue(mine.Count);")]
     public Task Another_order_is_not_reported(string code) => Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Head + code + "}}");
 }
