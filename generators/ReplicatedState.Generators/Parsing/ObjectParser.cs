@@ -105,6 +105,12 @@ internal static class ObjectParser
             return null;
         }
 
+        if (positions.Distinct().Count() < positions.Length)
+        {
+            reason = "has constructor parameters that differ only in case; name each exactly as its member";
+            return null;
+        }
+
         if (type.AllInterfaces
             .Any(static implemented => implemented.ToMetadataName() == "MessagePack.IMessagePackSerializationCallbackReceiver"))
             types.Warn(
@@ -122,12 +128,6 @@ internal static class ObjectParser
             is { } warning)
             types.Warn(type, warning);
         CreationModel? creation = ObjectCreation.Parse(type, slots, members, constructor, types);
-        if (creation is null && positions.Distinct().Count() < positions.Length)
-        {
-            reason = "has constructor parameters that differ only in case; name each exactly as its member";
-            return null;
-        }
-
         if (creation is { IsComplete: true } && InstanceFields.LostOfBase(type, types.Compilation) is { } ofBase)
             types.Warn(type, ofBase);
         if (!isNamed)
@@ -249,9 +249,13 @@ internal static class ObjectParser
         Distance(parameter, slot) is { } distance
         && (parameter.ContainingSymbol as IMethodSymbol)?.Parameters.Any(other => Distance(other, slot) < distance) != true;
 
+    /// <summary>Of two parameters that differ in as many letters, the one that is another member's exact name is further.</summary>
     private static int? Distance(IParameterSymbol parameter, ISymbol slot) =>
         string.Equals(parameter.Name, slot.Name, StringComparison.OrdinalIgnoreCase)
         && SymbolEqualityComparer.Default.Equals(parameter.Type, slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type)
-            ? parameter.Name.Where((letter, index) => letter != slot.Name[index]).Count()
+            ? (2 * parameter.Name.Where((letter, index) => letter != slot.Name[index]).Count())
+                + (slot.ContainingType.GetMembers(parameter.Name).Any(static other => other.DeclaredAccessibility == Accessibility.Public)
+                    ? 1
+                    : 0)
             : null;
 }

@@ -55,7 +55,8 @@ internal static class PortableValue
             return CanBeNamed(type, model.Compilation) ? $"({type.ToDeclaredName()})({DefaultValue.OfConstant(constant, type)})" : null;
         if (value is ArrayCreationExpressionSyntax { Initializer: not null } or ImplicitArrayCreationExpressionSyntax)
             return CanBeNamed(type, model.Compilation)
-                ? Filled($"new {NameOf(type)}", value.ChildNodes().OfType<InitializerExpressionSyntax>().First(), model)
+                && Filled($"new {NameOf(type)}", value.ChildNodes().OfType<InitializerExpressionSyntax>().First(), model) is { } array
+                ? array + "!"
                 : null;
 
         // The initializer's own file may have suppressed a warning of null too.

@@ -47,6 +47,9 @@ public sealed class RefusedTypeTests
         "public struct Order(int number) { public readonly int Twice() => 2 * number; }",
         "has the primary constructor parameter 'number', whose value no member stores, so it would be lost; store it in a public property")]
     [InlineData(
+        "public sealed class Order(int aB, int Ab) { public int ab { get; } = Ab; public int AB { get; } = aB; }",
+        "has constructor parameters that differ only in case; name each exactly as its member")]
+    [InlineData(
         "[System.Runtime.CompilerServices.InlineArray(4)] public struct Order { public int First; }",
         "is an [InlineArray]; use an ordinary array")]
     [InlineData(
