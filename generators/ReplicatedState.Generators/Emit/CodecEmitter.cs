@@ -104,6 +104,8 @@ internal static class CodecEmitter
         TypeUse underlying = type.Arguments[0];
         using (OpenWrite(code, type))
         {
+            if (codecs[underlying].Shape == TypeShape.ImmutableArray)
+                code.Line("if (value is { IsDefault: true })", $"{ValueFormat}.NoteDefaultArray();");
             code.Line("if (value is { } some)", codecs.Write(underlying, "some"));
             code.Line("else", "writer.WriteNil();");
         }

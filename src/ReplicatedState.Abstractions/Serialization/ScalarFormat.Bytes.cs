@@ -66,7 +66,10 @@ public static partial class ScalarFormat
 
         writer.WriteArrayHeader(2);
         writer.Write((byte)(value.IsAbsoluteUri ? UriKind.Absolute : UriKind.Relative));
-        writer.Write(TextOf(value));
+        string text = TextOf(value);
+        if (!IsUnicode(text))
+            InexactValues.Note("a Uri with half a surrogate pair, which would be restored as U+FFFD");
+        writer.Write(text);
     }
 
     /// <summary>Reads a URI, or null for nil.</summary>

@@ -126,6 +126,10 @@ public static class ValueFormat
                 $"A {value.GetType()} stands where exactly a {declared} is encoded; what it has beyond that would be lost.");
     }
 
+    /// <summary>Notes that a nullable holds a default <c>ImmutableArray</c>. Nil stands for both, so no snapshot is taken of it.</summary>
+    public static void NoteDefaultArray() =>
+        InexactValues.Note("an ImmutableArray<T>? with a default array, which would be restored as null");
+
     /// <summary>Creates the exception for writing a value whose type is no case of its union.</summary>
     public static NotSupportedException NoCase(object value, Type union) =>
         new($"A {value.GetType()} stands where a {union} is encoded, and is none of its [Union] cases.");

@@ -5,5 +5,12 @@ namespace ReplicatedState.Runtime.Snapshots;
 internal sealed record SnapshotFlaw(string Cause)
 {
     /// <summary>The state itself may be sound.</summary>
-    public static SnapshotFlaw LackOfMemory { get; } = new("the heap has no room to encode the state and to read it into a second machine");
+    public static SnapshotFlaw LackOfMemory { get; } =
+        new("the heap has no room to encode the state and to read it into a second machine")
+        {
+            Remedy = "Raise the process's memory limit"
+        };
+
+    /// <summary>What an operator can do.</summary>
+    public string Remedy { get; init; } = "Correct the type and install that binary on every node";
 }

@@ -15,6 +15,7 @@ public sealed class SnapshotReadBackTests
     [InlineData(Fragile.Unwritable, "The state 'Fragile' can't be written: A collection has a comparer")]
     [InlineData(Fragile.Unreadable, "The state 'Fragile' in the snapshot of 'fragile' can't be decoded")]
     [InlineData(Fragile.Changing, "'Fragile' comes back with another value than it was written with")]
+    [InlineData(Fragile.Inexact, "The state contains a Uri with half a surrogate pair")]
     public void A_state_whose_snapshot_could_not_be_read_again_keeps_its_log_and_its_machine_running(string kind, string flaw)
     {
         TestCluster cluster = Formed(1);

@@ -37,14 +37,13 @@ internal sealed class SnapshotFailures(NodeContext node, ClusterGroup group, Sna
     {
         long pause = Postpone(nowMs);
         _unfittingBytes = null;
-        (string cause, string remedy) = flaw == SnapshotFlaw.LackOfMemory
-            ? (flaw.Cause, "Raise the process's memory limit")
-            : ($"a restart couldn't read it: {ApplicationText.Shorten(flaw.Cause)}",
-                "Correct the type and install that binary on every node");
+        string cause = flaw == SnapshotFlaw.LackOfMemory
+            ? flaw.Cause
+            : $"a restart couldn't read it: {ApplicationText.Shorten(flaw.Cause)}";
         Report(index, string.Create(
             CultureInfo.InvariantCulture,
             $"keeps its log and has no snapshot behind entry {index}, because {cause}. The machine goes on, and the log grows. "
-            + $"{remedy}. The next attempt comes in {pause / 60_000} min."));
+            + $"{flaw.Remedy}. The next attempt comes in {pause / 60_000} min."));
     }
 
     /// <summary>A state was larger than the free space.</summary>

@@ -2,6 +2,7 @@ using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Snapshots;
 using ReplicatedState.Runtime.Storage;
+using ReplicatedState.Serialization;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -39,8 +40,11 @@ internal sealed class StateCapture(
         {
             lock (machine.Gate)
             {
+                InexactValues.Take(); // results and events on this thread don't count
                 machine.Machine.WriteSnapshot(Buffer);
-                if (isReadBack)
+                if (InexactValues.Take() is { } inexact)
+                    Flaw = new($"The state contains {inexact}") { Remedy = "Replace that value with a command" };
+                else if (isReadBack)
                     Hash = machine.Machine.ComputeStateHash();
             }
         }

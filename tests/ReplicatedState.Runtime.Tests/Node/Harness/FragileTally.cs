@@ -33,6 +33,9 @@ internal static class Fragile
 
     /// <summary>While it has a total, the state is restored with another value.</summary>
     public const string Changing = "changing";
+
+    /// <summary>While it has a total, the state has an address that is written inexactly. Reading back doesn't show it.</summary>
+    public const string Inexact = "inexact";
 }
 
 /// <summary>A tally whose snapshots are faulty while one of the names in <see cref="Fragile"/> has a total.</summary>
@@ -80,7 +83,7 @@ internal sealed class FragileTally<TBinary> : IReplicatedStateMachine<FragileTal
             throw new NotSupportedException("A collection has a comparer that no snapshot can carry.");
         writer.Write(_fragile);
         writer.Write(0xB3u);
-        writer.Write(0L);
+        ScalarFormat.Write(ref writer, new Uri(_tally.TotalOfName(Fragile.Inexact) > 0 ? "a\ud83d" : "a\ud83d\ude00", UriKind.Relative));
     }
 
     public void ReadSnapshot(ref MessagePackReader reader, int version)
