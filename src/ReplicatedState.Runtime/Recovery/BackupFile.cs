@@ -25,7 +25,7 @@ internal sealed record BackupFile(BackupSummary Summary, BackupHeader Header, Sy
     /// <exception cref="StorageFailedException">Its key is missing or wrong.</exception>
     public static BackupFile Read(Stream stream, string path, params IReadOnlyList<EncryptionKey> keys)
     {
-        IStorageFile content = new StreamFile(stream, path);
+        IStorageFile content = new UnchangedFile(new StreamFile(stream, path));
         (ushort format, byte[] head) = BackupFormat.ReadHead(content);
         if (format == BackupFormat.Bare)
             return ReadContent(content);

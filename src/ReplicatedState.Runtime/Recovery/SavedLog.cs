@@ -14,9 +14,6 @@ internal sealed record SavedLog(IStorageFile Part, UInt128 StateHash)
 {
     private const int BatchBytes = 64 * 1024;
 
-    /// <summary>The file's hash is checked once, and the log is read several times. A batch has no checksum in the file.</summary>
-    private readonly Dictionary<long, uint> _checksums = [];
-
     public static IEnumerable<ReadOnlyMemory<byte>> Encode(IEnumerable<(Entry Entry, SavedAnswer Answer)> entries)
     {
         var batch = new ArrayBufferWriter<byte>();
@@ -45,11 +42,7 @@ internal sealed record SavedLog(IStorageFile Part, UInt128 StateHash)
     private byte[] ReadBytes(long offset, uint count)
     {
         byte[] bytes = new byte[count <= Math.Min(Part.Length - offset, Array.MaxLength) ? count : 0];
-        bool isWhole = count > 0 && Part.Read(offset, bytes) == count;
-        uint checksum = Crc32C.Of(bytes);
-        return isWhole && (_checksums.TryAdd(offset, checksum) || _checksums[offset] == checksum)
-            ? bytes
-            : throw BackupFormat.Damaged(Part.Path, "it changed while it was read");
+        return count > 0 && Part.Read(offset, bytes) == count ? bytes : throw BackupFormat.Damaged(Part.Path, "its log is incomplete");
     }
 
     private static byte[] Take(ArrayBufferWriter<byte> batch)

@@ -40,8 +40,7 @@ public sealed class RestorePointTests
     [InlineData(true)]
     public void A_backup_that_changes_after_its_check_ends_the_restore_and_no_node_starts_from_it(bool isCut)
     {
-        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
-        cluster.Issue("the ticket");
+        TestCluster cluster = WithLongLog();
         byte[] saved = cluster.OpenBackup(cluster.Leader).ToBytes();
         using var file = new MemoryStream(saved);
         BackupFile backup = BackupFile.Read(file, "b");
@@ -65,6 +64,32 @@ public sealed class RestorePointTests
             Assert.Throws<StorageFailedException>(() => restore.Run(backup, "/data", node.Name, kept)).Message);
         using DataDirectory directory = DataDirectory.Open(node.Disk, "/data");
         Assert.Contains("a restore was interrupted", Assert.Throws<StorageFailedException>(directory.ReadIdentity).Message);
+    }
+
+    [Fact]
+    public void A_backup_that_changes_between_any_two_reads_is_refused_or_read_as_it_was()
+    {
+        TestCluster cluster = WithLongLog();
+        byte[] saved = cluster.OpenBackup(cluster.Leader).ToBytes();
+        int refused = 0;
+        for (int reads = 0; ; reads++)
+        {
+            using var file = new ChangingStream([.. saved], reads, saved.AsSpan().IndexOf("the ticket"u8));
+            try
+            {
+                SavedGroup group = BackupFile.Read(file, "b").Groups[1];
+                Assert.Single(group.Entries, static entry => entry.Payload.Span.IndexOf("the ticket"u8) >= 0);
+            }
+            catch (InvalidSnapshotException)
+            {
+                refused++;
+            }
+
+            if (!file.HasChanged)
+                break;
+        }
+
+        Assert.True(refused > 2);
     }
 
     [Theory]
@@ -308,4 +333,33 @@ public sealed class RestorePointTests
 
     private static string Refusal(BackupFile backup, RestorePoint point) =>
         Assert.Throws<InvalidSnapshotException>(() => point.Cut(backup)).Message;
+
+    /// <summary>A backup of one block would stay in memory after its first read.</summary>
+    private static TestCluster WithLongLog()
+    {
+        TestCluster cluster = TestCluster.Formed(1, machines: TicketCalls.Machines<Tickets>());
+        cluster.Issue("the ticket");
+        for (int i = 0; i < 40; i++)
+            cluster.Issue(new string('x', 4000));
+        return cluster;
+    }
+
+    /// <summary>Changes one byte after some reads.</summary>
+    private sealed class ChangingStream(byte[] bytes, int reads, int place) : MemoryStream(bytes)
+    {
+        public bool HasChanged => reads < 0;
+
+        public override int Read(Span<byte> buffer)
+        {
+            if (reads-- == 0)
+            {
+                long position = Position;
+                Position = place;
+                WriteByte(0);
+                Position = position;
+            }
+
+            return base.Read(buffer);
+        }
+    }
 }
