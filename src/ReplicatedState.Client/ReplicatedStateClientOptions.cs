@@ -21,7 +21,8 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// The machine instance that <see cref="ReplicatedStateClient.Machine(string?)"/> uses if it is called without a name. Null, the
-    /// default, is enough if the cluster hosts only one.
+    /// default, is enough if the cluster hosts only one. Injected typed clients don't use it: pass their instance to
+    /// <see cref="ReplicatedStateClientBuilder.AddStateMachine"/>.
     /// </summary>
     public string? Machine { get; set; }
 

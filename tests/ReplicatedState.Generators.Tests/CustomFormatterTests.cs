@@ -27,6 +27,29 @@ public sealed class CustomFormatterTests
         Assert.Equal("""x {"a":1} 7""", replica.Machine.Text());
         Assert.Equal("""x {"a":1} 7""", restored.Text());
     }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_batch_that_replicas_would_split_within_a_command_is_refused_before_it_is_logged(int position)
+    {
+        using var json = JsonDocument.Parse("{}");
+        MachineCommand store = ArchiveCommands.Store(new NamedJson("x", json), 7);
+        MachineCommand[] commands = [ArchiveCommands.Clear(), ArchiveCommands.Clear()];
+        commands[position] = store;
+        StateMachineDefinition definition = StateMachineDefinition.Of<Archive>();
+
+        InvalidCommandException refusal = Assert.Throws<InvalidCommandException>(() => definition.ValidateCommand(BatchOf(commands)));
+
+        Assert.Equal(
+            $"Command {position + 1} of the 2 of the batch: a formatter of its arguments doesn't read exactly one MessagePack value. "
+            + "Send the command alone.",
+            refusal.Message);
+        Assert.Equal(1, definition.ValidateCommand(new(store.Bytes)));
+    }
+
+    private static ReadOnlySequence<byte> BatchOf(MachineCommand[] commands) =>
+        new([(byte)(MessagePackCode.MinFixArray + 1 + commands.Length), 0, .. commands.SelectMany(static one => one.Bytes.ToArray())]);
 }
 
 [MessagePackFormatter(typeof(NamedJsonFormatter))]
@@ -56,6 +79,9 @@ public sealed partial class Archive
 
     [Command]
     public void Store(NamedJson record, int number) => (_record, _number) = (record, number);
+
+    [Command]
+    public void Clear() => _record = null;
 
     [Query]
     public string Text() => $"{_record?.Name} {_record?.Json.RootElement.GetRawText()} {_number}";

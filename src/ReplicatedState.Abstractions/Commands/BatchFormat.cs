@@ -15,10 +15,7 @@ internal static class BatchFormat
     /// <summary>The maximum number of commands in a batch. It is limited because other calls wait while a batch is executed.</summary>
     public const int CountMax = 1024;
 
-    /// <summary>
-    /// The maximum size of all results in a reply, in bytes, so that the reply fits into a message. An outcome without a result always
-    /// fits.
-    /// </summary>
+    /// <summary>The maximum size of all results in a reply, in bytes. The messages of rejections don't count.</summary>
     public const int ResultBytesMax = 1024 * 1024;
 
     /// <summary>Writes a batch.</summary>
@@ -52,6 +49,28 @@ internal static class BatchFormat
     {
         if (IsBatch(command))
             throw new InvalidCommandException("it is a batch, and a batch holds commands");
+    }
+
+    /// <summary>
+    /// Checks that a command's decoder stopped where <see cref="BatchReader"/> will cut the batch. Otherwise every replica would get a part
+    /// of the command, and halt.
+    /// </summary>
+    /// <exception cref="InvalidCommandException">The command isn't exactly one value.</exception>
+    public static void CheckEnd(MessagePackReader command, long end)
+    {
+        try
+        {
+            ValueFormat.Skip(ref command);
+            if (command.Consumed == end)
+                return;
+        }
+        catch (Exception error) when (CallFormat.IsDecodingError(error))
+        {
+            // The decoder accepted these bytes, so a formatter read fewer values than the headers claim.
+        }
+
+        throw new InvalidCommandException(
+            "a formatter of its arguments doesn't read exactly one MessagePack value. Send the command alone.");
     }
 
     /// <summary>Decodes a reply that <see cref="BatchReplyWriter"/> wrote.</summary>

@@ -115,7 +115,9 @@ public sealed class StateMachineDefinition
             try
             {
                 BatchFormat.CheckCommand(reader);
+                MessagePackReader start = reader.CreatePeekReader();
                 since = Math.Max(since, validate(ref reader));
+                BatchFormat.CheckEnd(start, reader.Consumed);
             }
             catch (InvalidCommandException error)
             {
