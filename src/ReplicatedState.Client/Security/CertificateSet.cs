@@ -22,6 +22,10 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
         return files.CaFile.Length == 0 ? own : Guard(files.CaFile, "security.ca_file", () => own.WithAuthorities(files.CaFile));
     }
 
+    /// <summary>Adds the ignored authorities to the reason for a refusal. A client has no log in which to warn of them.</summary>
+    public string WithIgnored(string problem) =>
+        IgnoredAuthorities > 0 ? $"{problem} (damaged blocks in security.ca_file: {IgnoredAuthorities})" : problem;
+
     private static SslStreamCertificateContext ReadOwn(CertificateFiles files)
     {
         X509Certificate2Collection chain = [];

@@ -63,7 +63,8 @@ internal sealed class TlsConnector(CertificateStore certificates, bool skipVerif
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             await encrypted.DisposeAsync().ConfigureAwait(false);
-            throw new TlsRefusedException(problem is null ? WhyNoHandshake(e) : $"this side refuses the node: {problem}", e)
+            throw new TlsRefusedException(
+                problem is null ? WhyNoHandshake(e) : $"this side refuses the node: {current.WithIgnored(problem)}", e)
             {
                 IsCertificateRefused = problem is not null,
             };

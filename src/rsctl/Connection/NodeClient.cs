@@ -34,7 +34,9 @@ internal sealed class NodeClient : IDisposable
         {
             string? problem = CertificateCheck.ProblemOf(
                 certificate as X509Certificate2, chain, credentials.Certificates.Authorities, isServer: true, url.IdnHost);
-            return problem is null ? true : throw new AuthenticationException(Credentials.WithOptionNames(problem));
+            return problem is null
+                ? true
+                : throw new AuthenticationException(Credentials.WithOptionNames(credentials.Certificates.WithIgnored(problem)));
         };
         _http = new HttpClient(handler) { BaseAddress = url, Timeout = Timeout.InfiniteTimeSpan };
         if (credentials.ApiKey.Length > 0)

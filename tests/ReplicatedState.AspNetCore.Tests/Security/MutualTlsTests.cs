@@ -36,6 +36,24 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
 
             Assert.DoesNotContain(cluster.Warnings, static line => line.Contains("HTTP/2", StringComparison.Ordinal));
         }
+
+        [Fact]
+        public async Task A_client_that_refuses_a_node_mentions_the_damaged_blocks_among_its_authorities()
+        {
+            await using SecureCluster cluster = await StartAsync(1, Protect);
+            using var other = new TestAuthority("Other");
+            string damaged = File.ReadAllText(_authority.CaFile).Replace("\nMII", "\n?II", StringComparison.Ordinal);
+            File.AppendAllText(other.CaFile, $"\n{damaged}");
+            using var dialler = new TcpClient();
+            await dialler.ConnectAsync(IPEndPoint.Parse(cluster.PeerAddress(0)));
+            var certificates = new CertificateStore(new CertificateFiles("", "", "", other.CaFile), TimeProvider.System);
+
+            TlsRefusedException refusal = await Assert.ThrowsAsync<TlsRefusedException>(
+                () => new TlsConnector(certificates, skipVerify: false, checksHost: true)
+                    .EncryptAsync(dialler.GetStream(), "127.0.0.1", isHttp2: false, CancellationToken.None));
+
+            Assert.EndsWith(" (damaged blocks in security.ca_file: 1)", refusal.Message, StringComparison.Ordinal);
+        }
     }
 
     private readonly TestAuthority _authority = new();
