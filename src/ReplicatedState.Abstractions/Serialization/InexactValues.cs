@@ -1,7 +1,7 @@
 namespace ReplicatedState.Serialization;
 
 /// <summary>
-/// Remembers a value that this thread has written, but that would be read as another one. A snapshot must not contain it.
+/// Remembers a value that this thread has written, but that would be read as another one. A snapshot with it is always read back.
 /// </summary>
 /// <remarks>
 /// The writer can't throw: results, events and migrations share it, and must come out as in earlier releases.

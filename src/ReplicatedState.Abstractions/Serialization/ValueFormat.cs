@@ -126,7 +126,7 @@ public static class ValueFormat
                 $"A {value.GetType()} stands where exactly a {declared} is encoded; what it has beyond that would be lost.");
     }
 
-    /// <summary>Notes that a nullable holds a default <c>ImmutableArray</c>. Nil stands for both, so no snapshot is taken of it.</summary>
+    /// <summary>Notes that a nullable holds a default <c>ImmutableArray</c>. Nil stands for both, so a restore may change it.</summary>
     public static void NoteDefaultArray() =>
         InexactValues.Note("an ImmutableArray<T>? with a default array, which would be restored as null");
 

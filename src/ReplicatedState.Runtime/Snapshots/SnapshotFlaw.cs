@@ -13,4 +13,9 @@ internal sealed record SnapshotFlaw(string Cause)
 
     /// <summary>What an operator can do.</summary>
     public string Remedy { get; init; } = "Correct the type and install that binary on every node";
+
+    /// <summary>Names an inexactly written value, if there is one, as the likely cause.</summary>
+    public SnapshotFlaw Blaming(string? inexactValue) => inexactValue is null || this == LackOfMemory
+        ? this
+        : new($"The state contains {inexactValue}. {Cause}") { Remedy = "Replace that value with a command" };
 }

@@ -3,6 +3,7 @@ using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
+using ReplicatedState.Serialization;
 
 namespace ReplicatedState.Runtime.Tests.Snapshots;
 
@@ -15,7 +16,6 @@ public sealed class SnapshotReadBackTests
     [InlineData(Fragile.Unwritable, "The state 'Fragile' can't be written: A collection has a comparer")]
     [InlineData(Fragile.Unreadable, "The state 'Fragile' in the snapshot of 'fragile' can't be decoded")]
     [InlineData(Fragile.Changing, "'Fragile' comes back with another value than it was written with")]
-    [InlineData(Fragile.Inexact, "The state contains a Uri with half a surrogate pair")]
     public void A_state_whose_snapshot_could_not_be_read_again_keeps_its_log_and_its_machine_running(string kind, string flaw)
     {
         TestCluster cluster = Formed(1);
@@ -73,6 +73,44 @@ public sealed class SnapshotReadBackTests
         Run(cluster, Fragile.Unreadable, -1);
         Assert.Equal(AdministrationStatus.Done, Order(cluster, node).Outcome!.Status);
         Assert.Null(node.Group()!.SnapshotTrouble);
+    }
+
+    [Fact]
+    public void A_large_state_with_an_inexactly_written_value_is_always_read_back()
+    {
+        TestCluster cluster = Formed(1);
+        TestNode node = cluster.Nodes[0];
+        Run(cluster, Fragile.Large, 1);
+        Assert.Equal(AdministrationStatus.Done, Order(cluster, node).Outcome!.Status);
+        Run(cluster, Fragile.Inexact, 1);
+        Run(cluster, Fragile.Changing, 1);
+
+        TestNode.Order refused = Order(cluster, node);
+
+        Assert.Equal(AdministrationStatus.Refused, refused.Outcome!.Status);
+        Assert.Contains("The state contains a Uri with half a surrogate pair", refused.Outcome.Message, StringComparison.Ordinal);
+        Assert.Contains("Replace that value with a command", refused.Outcome.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_inexactly_written_value_that_the_restore_recomputes_blocks_no_snapshot()
+    {
+        TestCluster cluster = Formed(1);
+        Run(cluster, Fragile.Inexact, 1);
+
+        Assert.Equal(AdministrationStatus.Done, Order(cluster, cluster.Nodes[0]).Outcome!.Status);
+    }
+
+    [Fact]
+    public void An_inexact_value_that_the_thread_wrote_earlier_is_not_blamed_for_a_flaw()
+    {
+        TestCluster cluster = Formed(1);
+        Run(cluster, Fragile.Changing, 1);
+        ValueFormat.NoteDefaultArray(); // the cluster runs on this thread
+
+        TestNode.Order refused = Order(cluster, cluster.Nodes[0]);
+
+        Assert.Contains("Correct the type", refused.Outcome!.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -61,6 +61,7 @@ internal sealed partial class SnapshotCapture(
     private long _beganUs;
     private ulong? _lostIndex;
     private int _sinceReadBack = ReadBackEvery;
+    private string? _inexactValue;
 
     /// <summary>Why no snapshot can be taken; null while snapshots work.</summary>
     public SnapshotTrouble? Trouble => _failures.Hang ?? _failures.Trouble;
@@ -159,6 +160,7 @@ internal sealed partial class SnapshotCapture(
             return;
         }
 
+        _inexactValue = capture.InexactValue;
         if (capture.Flaw is { } flaw)
         {
             capture.Buffer.Dispose();
@@ -181,7 +183,7 @@ internal sealed partial class SnapshotCapture(
     {
         End();
         if (machine.HaltReason is null)
-            _failures.OnFlawed(index, flaw, core.Clock.MonotonicMs);
+            _failures.OnFlawed(index, flaw.Blaming(_inexactValue), core.Clock.MonotonicMs);
     }
 
     /// <summary>Handles a state for whose file the disk has no room.</summary>

@@ -26,6 +26,9 @@ internal sealed class StateCapture(
     /// <summary>The hash of the state that was written; null if it isn't read back.</summary>
     public UInt128? Hash { get; private set; }
 
+    /// <summary>Describes a value that was written as another one. Only reading back shows whether a restore depends on it.</summary>
+    public string? InexactValue { get; private set; }
+
     /// <summary>Why the state can't be written; null if it was written.</summary>
     public SnapshotFlaw? Flaw { get; private set; }
 
@@ -42,9 +45,8 @@ internal sealed class StateCapture(
             {
                 InexactValues.Take(); // results and events on this thread don't count
                 machine.Machine.WriteSnapshot(Buffer);
-                if (InexactValues.Take() is { } inexact)
-                    Flaw = new($"The state contains {inexact}") { Remedy = "Replace that value with a command" };
-                else if (isReadBack)
+                InexactValue = InexactValues.Take();
+                if (isReadBack || InexactValue is not null)
                     Hash = machine.Machine.ComputeStateHash();
             }
         }

@@ -34,8 +34,11 @@ internal static class Fragile
     /// <summary>While it has a total, the state is restored with another value.</summary>
     public const string Changing = "changing";
 
-    /// <summary>While it has a total, the state has an address that is written inexactly. Reading back doesn't show it.</summary>
+    /// <summary>While it has a total, the state has an address that is written inexactly. A restore doesn't depend on it.</summary>
     public const string Inexact = "inexact";
+
+    /// <summary>While it has a total, the state is too large for every snapshot to be read back.</summary>
+    public const string Large = "large";
 }
 
 /// <summary>A tally whose snapshots are faulty while one of the names in <see cref="Fragile"/> has a total.</summary>
@@ -83,6 +86,8 @@ internal sealed class FragileTally<TBinary> : IReplicatedStateMachine<FragileTal
             throw new NotSupportedException("A collection has a comparer that no snapshot can carry.");
         writer.Write(_fragile);
         writer.Write(0xB3u);
+        writer.WriteArrayHeader(2);
+        writer.Write(new byte[_tally.TotalOfName(Fragile.Large) > 0 ? 17 << 20 : 0]);
         ScalarFormat.Write(ref writer, new Uri(_tally.TotalOfName(Fragile.Inexact) > 0 ? "a\ud83d" : "a\ud83d\ude00", UriKind.Relative));
     }
 
