@@ -75,7 +75,7 @@ internal static class HiddenCollection
     /// <summary>A read-only view has the order of the collection that it wraps.</summary>
     private static IOperation? WrappedBy(IOperation view) =>
         view is IInvocationOperation call
-            ? UnorderedSources.Source(call)
+            ? (ObjectRoots.IsOfFramework(call.TargetMethod) ? UnorderedSources.Source(call) : null)
             : (view as IObjectCreationOperation)?.Arguments.FirstOrDefault()?.Value;
 
     private static string? Problem(IOperation held, ISymbol member, INamedTypeSymbol declared, CollectionModel model, Body body)

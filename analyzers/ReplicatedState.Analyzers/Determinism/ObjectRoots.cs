@@ -102,7 +102,7 @@ internal static class ObjectRoots
         : null;
 
     /// <summary>A copy of a collection has existing objects as its elements, unless it selects new ones.</summary>
-    private static bool MayKeepElements(IPropertySymbol copy) => SharedParts.IsCollection(copy.Type)
+    public static bool MayKeepElements(IPropertySymbol copy) => SharedParts.IsCollection(copy.Type)
         && !copy.DeclaringSyntaxReferences.SelectMany(static reference => reference.GetSyntax().DescendantNodes()).Any(SelectsNew);
 
     private static bool SelectsNew(SyntaxNode node) => node switch

@@ -101,12 +101,15 @@ internal static class SharedParts
                 ObjectRoot root = ObjectRoots.Of(sequence, body);
                 return root.IsKnown && ElementOf(sequence.Type) is { } element && CanShare(element)
                     ? [
-                        new SharedPart(element, root, SharedExtent.All, sequence),
+                        new SharedPart(element, root, IsBoundedSlice(sequence) ? SharedExtent.Some : SharedExtent.All, sequence),
                         .. MadeOf(sequence, root, body) is { } made ? ElementsOf(made, body, depth + 1) : []
                     ]
                     : [];
         }
     }
+
+    private static bool IsBoundedSlice(IOperation sequence) => StateWrites.IsSlice(sequence)
+        && sequence.ChildOperations.Last() is not IRangeOperation { LeftOperand: null, RightOperand: null };
 
     private static IEnumerable<SharedPart> OfCall(IInvocationOperation call, Body body, int depth)
     {

@@ -66,7 +66,9 @@ internal static class SharedState
         {
             if (!SymbolEqualityComparer.Default.Equals(source, store.Member))
                 return ($"'{store.Member.Name}' and in '{source.Name}'", source);
-            return part.Extent == SharedExtent.One && part.Root.Levels > 0 && (store.Adds || AreOtherKeys(store.Operation, part.Source))
+            return (part.Extent == SharedExtent.One || StateWrites.IsSlice(part.Source))
+                && part.Root.Levels > 0
+                && (store.Adds || AreOtherKeys(store.Operation, part.Source))
                 ? ($"'{store.Member.Name}' twice", source)
                 : null;
         }

@@ -56,7 +56,9 @@ internal static class StaticState
         if (part.Extent == SharedExtent.One && IsCopy(part.Source, body))
         {
             // The copy in a variable is a new collection, but shares its elements.
-            if (part.Source is ILocalReferenceOperation)
+            if (part.Source is ILocalReferenceOperation variable
+                && (Body.Unwrap(body.EarlierValueOf(variable)) is not IPropertyReferenceOperation copy
+                    || ObjectRoots.MayKeepElements(copy.Property)))
             {
                 foreach (SharedPart element in SharedParts.ElementsOf(part.Source, body).Where(static e => e.Extent != SharedExtent.One))
                     InspectStored(element, holder, body, facts);

@@ -100,6 +100,10 @@ public sealed class HiddenCollectionTests
     [InlineData("class Team { public IList<(int Id, int N)> All { get; set; } = new List<(int, int)>(); }", "new()")]
     [InlineData("record Team(IReadOnlyCollection<string> Names);", "new(new SortedSet<string>(StringComparer.Ordinal))")]
     [InlineData("record Team(IReadOnlyCollection<int> Ids);", "new(new SortedSet<int>().AsReadOnly())")]
+    [InlineData(
+        "record Team(IReadOnlyCollection<int> Ids) "
+        + "{ public static System.Collections.ObjectModel.ReadOnlySet<int> Sorted(FrozenSet<int> s) => new(new SortedSet<int>(s)); }",
+        "new(Team.Sorted(FrozenSet.Create(1)))")]
     [InlineData("record Team(IList<int> Ids);", "null; [Command] public Team Show() => new(new int[9])")]
     public Task A_collection_that_is_restored_alike_or_is_no_state_is_not_reported(string type, string value) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), SourceWithTeam(type, value));

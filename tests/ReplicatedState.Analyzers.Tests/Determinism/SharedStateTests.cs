@@ -61,6 +61,10 @@ public sealed class SharedStateTests
     [InlineData("[Command] public void Do() { _grid = new int[3][]; Array.Fill(_grid, ⟦new int[3]⟧); }")]
     [InlineData("[Command] public void Do() => _allLists.AddRange(⟦_lists.Values⟧);")]
     [InlineData("[Command] public void Do() => Keep(); private void Keep() => _archive.AddRange(⟦_items.Values⟧);")]
+    [InlineData("[State] List<Item[]> _rows = []; [Command] public void Do() { _rows.Add(⟦_rows[0][..]⟧); _rows[0][0].Sold++; }")]
+    [InlineData(
+        "[State] List<Item> _rest = []; "
+        + "[Command] public void Do(List<Item> all) { _top = all[..]; _rest = ⟦all[1..]⟧; _top[0].Sold++; }")]
     public Task Offending_code_is_reported(string members) =>
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1020", Head + members + "}");
 
@@ -96,6 +100,10 @@ public sealed class SharedStateTests
         Diagnosis.FindsAsync(new DeterminismAnalyzer(), "RSM1020", Head + members + "}");
 
     [Theory]
+    [InlineData(
+        "[State] List<Item> _rest = []; "
+        + "[Command] public void Do(List<Item> all, int n) { _top = all[..n]; _rest = all[n..]; _top[0].Sold++; }")]
+    [InlineData("[State] Item[] _a = [], _b = []; [Command] public void Do(Item[] all) { _a = all[..2]; _b = all[2..]; _a[0].Sold++; }")]
     [InlineData("[Command] public void Do() { _archive.AddRange(_items.Values); _items.Clear(); }")]
     [InlineData("[Command] public void Do() { _archive.AddRange(_items.Values); Empty(); } private void Empty() => _items.Clear();")]
     [InlineData("[Command] public void Do() { Keep(); _items.Clear(); } private void Keep() => _archive.AddRange(_items.Values);")]

@@ -18,6 +18,7 @@ public sealed class StoredStaticTests
             public int Sum() => Items.Sum();
             public List<int> Fresh => [1];
             public List<Cart> Parts => [.. Spare];
+            public List<Cart> Clones => Spare.Select(cart => new Cart([])).ToList();
             private Cart[] Spare { get; } = [];
             public static Cart Copy(Cart cart) => new([.. cart.Items]);
         }
@@ -84,6 +85,7 @@ public sealed class StoredStaticTests
     [InlineData("[Command] public void Do() { var l = Cart.Empty.Fresh; _lists[1] = l; _lists[1].Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None; if (_lists.TryGetValue(1, out l)) l.Add(1); }")]
     [InlineData("[Command] public void Do(bool c) { var l = None; if (c) { _lists.TryGetValue(1, out l); l!.Add(1); } }")]
+    [InlineData("[State] List<Cart> _l = []; [Command] public void Do() { var all = Cart.Empty.Clones; _l = all; _l[0].Limit++; }")]
     [InlineData("[State] int[] _row = Board[0][..]; [Command] public void Do() => _row[0]++;")]
     [InlineData("[Command] public void Do() { var l = None.ToList(); l.Add(1); }")]
     [InlineData("[Command] public void Do() { var l = None; l = [.. l]; l.Add(1); }")]
