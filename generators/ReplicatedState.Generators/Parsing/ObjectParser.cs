@@ -254,8 +254,10 @@ internal static class ObjectParser
         string.Equals(parameter.Name, slot.Name, StringComparison.OrdinalIgnoreCase)
         && SymbolEqualityComparer.Default.Equals(parameter.Type, slot is IFieldSymbol field ? field.Type : ((IPropertySymbol)slot).Type)
             ? (2 * parameter.Name.Where((letter, index) => letter != slot.Name[index]).Count())
-                + (slot.ContainingType.GetMembers(parameter.Name).Any(static other => other.DeclaredAccessibility == Accessibility.Public)
-                    ? 1
-                    : 0)
+                + (HasPublicMember(parameter.ContainingType, parameter.Name) ? 1 : 0)
             : null;
+
+    private static bool HasPublicMember(INamedTypeSymbol? type, string name) => type is not null
+        && (type.GetMembers(name).Any(static member => member.DeclaredAccessibility == Accessibility.Public)
+            || HasPublicMember(type.BaseType, name));
 }

@@ -62,6 +62,10 @@ public sealed class MissingMembersTests
         "93 01 05 02")]
     [InlineData("record R(int Mb, int MB = 2)", """{"Mb": 1}""", "92 01 02")]
     [InlineData("class R(int mB, int mb = 2) { public int Mb { get; } = mb; public int MB { get; } = mB; }", """{"MB": 1}""", "92 02 01")]
+    [InlineData(
+        "class R(int ID, int id = 2) : B(id) { public int ID { get; } = ID; } public class B(int id) { public int Id { get; } = id; }",
+        """{"ID": 1}""",
+        "92 02 01")]
     [InlineData("class R(int ID, int id = 2) { public int Id { get; } = id; public int ID { get; } = ID; }", """{"ID": 1}""", "92 02 01")]
     [InlineData("record R(int A) { public List<string>? B { get; init; } = new List<string> { \"b\" }; }", """{"a": 1}""", "92 01 91 A162")]
     [InlineData("record R(int A) { public Dictionary<int, int>? B { get; init; } = new() { [2] = 3 }; }", """{"a": 1}""", "92 01 81 0203")]
