@@ -72,6 +72,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 TextHazards.Inspect(invocation, facts);
                 DateTexts.Inspect(invocation, body, facts);
                 HashedValues.InspectEvent(invocation, body, facts);
+                HashedValues.InspectScheduled(invocation, body, facts);
                 break;
             case IMethodReferenceOperation reference:
                 Use(reference.Method, reference, body, facts);

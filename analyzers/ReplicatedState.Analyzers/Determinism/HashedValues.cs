@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
@@ -6,7 +7,7 @@ using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
-/// <summary>Finds hash tables within results and events. Replicas compare their bytes, which have the order of the tables.</summary>
+/// <summary>Finds hash tables within results, events and timers. Replicas compare their bytes, which have the tables' order.</summary>
 internal static class HashedValues
 {
     /// <summary>Limits the search in a generic type that contains ever larger forms of itself.</summary>
@@ -37,6 +38,19 @@ internal static class HashedValues
         if (call is { TargetMethod.Name: "Emit", Arguments.Length: 1 }
             && call.TargetMethod.ContainingType.ToMetadataName() == KnownNames.CommandContext)
             Inspect(call.Arguments[0].Value, "event", body, facts, looksInside: true);
+    }
+
+    /// <summary>Checks the arguments of a command that is encoded for a timer.</summary>
+    public static void InspectScheduled(IInvocationOperation call, Body body, BodyFacts facts)
+    {
+        if (call.Type is not { Name: "MachineCommand", ContainingNamespace.Name: "ReplicatedState" }
+            || call.TargetMethod is not { IsStatic: true, ContainingType.Name: var owner }
+            || !owner.EndsWith("Commands", StringComparison.Ordinal))
+            return;
+
+        // A table that is itself an argument is reported for the loop that encodes it.
+        foreach (IArgumentOperation argument in call.Arguments.Where(argument => !UnorderedSources.IsUnordered(argument.Value, body)))
+            Inspect(argument.Value, "timer", body, facts, looksInside: true);
     }
 
     private static void Inspect(IOperation operation, string what, Body body, BodyFacts facts, bool looksInside)
