@@ -34,7 +34,18 @@ public static class ReplicatedStateClientServiceCollectionExtensions
             configure(options);
             return new ReplicatedStateClient(options, provider.GetService<ILoggerFactory>());
         });
-        services.AddSingleton(provider => provider.GetRequiredKeyedService<ReplicatedStateClient>(cluster));
-        return new ReplicatedStateClientBuilder(services, provider => provider.GetRequiredKeyedService<ReplicatedStateClient>(cluster));
+        var unkeyed = ServiceDescriptor.Singleton(provider => provider.GetRequiredKeyedService<ReplicatedStateClient>(cluster));
+        services.Add(unkeyed);
+        return new ReplicatedStateClientBuilder(services, provider =>
+        {
+            // The container disposes in reverse order of resolution, once for each registration. If the unkeyed one were resolved later,
+            // the client would be disposed before the services that use this typed client.
+            if (services.LastOrDefault(IsUnkeyedClient) == unkeyed)
+                _ = provider.GetService<ReplicatedStateClient>();
+            return provider.GetRequiredKeyedService<ReplicatedStateClient>(cluster);
+        });
     }
+
+    private static bool IsUnkeyedClient(ServiceDescriptor service) =>
+        service.ServiceType == typeof(ReplicatedStateClient) && !service.IsKeyedService;
 }

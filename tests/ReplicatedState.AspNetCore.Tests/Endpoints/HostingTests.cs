@@ -276,6 +276,21 @@ public sealed class HostingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_service_can_send_a_last_command_while_the_container_disposes_it()
+    {
+        await using ShopNode node = await ShopNode.StartAsync(static node => node.AddStateMachine<Counter>(), static _ => { });
+        ServiceCollection services = [];
+        services.AddReplicatedStateClient(client => client.Endpoints.Add($"127.0.0.1:{node.PeerPort}")).AddStateMachine<Counter>();
+        ServiceProvider provider = services.AddSingleton<LastCaller>().BuildServiceProvider();
+        LastCaller caller = provider.GetRequiredService<LastCaller>();
+        provider.GetRequiredService<ReplicatedStateClient>();
+
+        await provider.DisposeAsync();
+
+        Assert.Equal(1, caller.Result);
+    }
+
+    [Fact]
     public void Generating_the_OpenAPI_document_uses_neither_the_nodes_data_nor_its_peers()
     {
         var options = new ConsensusOptions
@@ -326,5 +341,12 @@ public sealed class HostingTests : IDisposable
         public async Task StartAsync(CancellationToken cancellationToken) => AtStart = await counter.NextAsync(cancellationToken);
 
         public async Task StopAsync(CancellationToken cancellationToken) => AtStop = await counter.NextAsync(cancellationToken);
+    }
+
+    private sealed class LastCaller(ICounterClient counter) : IAsyncDisposable
+    {
+        public long Result { get; private set; }
+
+        public async ValueTask DisposeAsync() => Result = await counter.NextAsync();
     }
 }
