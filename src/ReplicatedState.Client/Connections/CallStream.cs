@@ -99,12 +99,17 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     public int Moves { get; init; }
 
     /// <summary>Queues a call. If the stream has ended, the call ends like those that were still queued then.</summary>
-    public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken)
+    public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken) =>
+        SendAsync(request, cancellationToken, out _);
+
+    /// <summary>Also tells whether the stream refused the call because it was retired.</summary>
+    public ValueTask<EndpointReply> SendAsync(in ClientRequest request, CancellationToken cancellationToken, out bool wasRetired)
     {
         ValueTask<EndpointReply> reply;
         bool mayRetire;
         lock (_gate)
         {
+            wasRetired = _retired;
             if (IsClosed || _retired)
                 return ValueTask.FromResult(_unsentReply);
 

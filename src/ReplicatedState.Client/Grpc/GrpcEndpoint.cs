@@ -92,12 +92,21 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         cancellationToken.ThrowIfCancellationRequested();
         if (request.Kind is ClientCallKind.OpenSession or ClientCallKind.Watch && _onMove is null)
             _cluster.StayForGood();
-        CallStream? stream = (request.Kind == ClientCallKind.Page ? HolderOf(request.Cursor) : null) ?? Stream();
+        CallStream? replaced = null;
+        while (true)
+        {
+            CallStream? stream = (request.Kind == ClientCallKind.Page ? HolderOf(request.Cursor) : null) ?? Stream();
 
-        // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
-        if (request.Owner is { IsAbandoned: true })
-            return ValueTask.FromResult(EndpointReply.NotSent(ClusterPin.JustMoved));
-        return stream?.SendAsync(request, cancellationToken) ?? ValueTask.FromResult(EndpointReply.NotSent("the connection is closed"));
+            // A move abandons the sessions before a stream to the next cluster exists, so this check follows the choice of the stream.
+            if (request.Owner is { IsAbandoned: true })
+                return ValueTask.FromResult(EndpointReply.NotSent(ClusterPin.JustMoved));
+            if (stream is null)
+                return ValueTask.FromResult(EndpointReply.NotSent("the connection is closed"));
+            ValueTask<EndpointReply> reply = stream.SendAsync(request, cancellationToken, out bool wasRetired);
+            if (!wasRetired || stream == replaced)
+                return reply;
+            replaced = stream; // by another caller, since this one chose it
+        }
     }
 
     /// <inheritdoc/>

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
@@ -112,6 +113,31 @@ public abstract class RetiredStreamTests(bool isTcp) : EveryTransport(isTcp)
 
         Assert.Equal(Delivery.Lost, (await reply).Delivery);
         await Wait.UntilAsync(() => _node.Kept.Single().IsAbandoned, "the node has ended the stream");
+    }
+
+    [Fact]
+    public async Task A_call_whose_stream_another_caller_has_just_replaced_takes_the_new_one()
+    {
+        await using NodeHost host = await StartAsync(new ScriptedNode(static (_, request) => ScriptedNode.Answer(request)));
+        var options = new ReplicatedStateClientOptions
+        {
+            KeepAlive = false,
+            ConnectTimeout = Wait.Limit,
+            ConnectsByTls = true,
+            Security = { ConnectionMaxAge = TimeSpan.FromMilliseconds(10) },
+        };
+        await using var endpoint = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
+        // Callers wait for each other's copies, between choosing a stream and using it.
+        var query = new ClientRequest { Kind = ClientCallKind.Query, Payload = new byte[100_000] };
+
+        await Task.WhenAll(Enumerable.Range(0, 16).Select(_ => Task.Run(async () =>
+        {
+            for (int call = 0; call < 200; call++)
+            {
+                EndpointReply reply = await endpoint.SendAsync(query, default);
+                Assert.True(reply.Delivery == Delivery.Answered, reply.Message);
+            }
+        })));
     }
 
     private static NodeDialler DiallerOf(NodeHost host) => new(
