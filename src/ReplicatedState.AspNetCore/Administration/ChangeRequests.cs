@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Status;
 
 namespace ReplicatedState.AspNetCore.Administration;
@@ -130,6 +131,6 @@ internal sealed class ChangeRequests(ClusterChanges cluster, ClusterReader reade
     private static Task WriteAsync<T>(HttpContext context, T report, JsonTypeInfo<T> type, int status = StatusCodes.Status200OK)
     {
         context.Response.StatusCode = status;
-        return context.Response.WriteAsJsonAsync(report, type, cancellationToken: context.RequestAborted);
+        return JsonAnswer.WriteAsync(context, report, type);
     }
 }

@@ -51,7 +51,7 @@ internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicat
             int.CreateSaturating(request.Number("limit", min: 1) ?? DefaultEntries),
             request.Flag("arguments", otherwise: false));
         context.Response.Headers.CacheControl = "no-store";
-        return context.Response.WriteAsJsonAsync(page, StatusJson.Readable.LogPage, cancellationToken: context.RequestAborted);
+        return JsonAnswer.WriteAsync(context, page, StatusJson.Readable.LogPage);
     }
 
     public async Task CompareAsync(HttpContext context)
@@ -59,10 +59,8 @@ internal sealed partial class DataRequests(ClusterChanges cluster, IHostApplicat
         await AdministrationBody.ReadAsync(context).ConfigureAwait(false);
         ulong index = await cluster.Within(context.Request.Timeout(ClusterChanges.DefaultTimeout))
             .CompareStatesAsync(cluster.NameOf(context.Request.Group()), context.RequestAborted).ConfigureAwait(false);
-        await context.Response.WriteAsJsonAsync(
-            new ComparisonReport("all states are equal", index),
-            StatusJson.Readable.ComparisonReport,
-            cancellationToken: context.RequestAborted).ConfigureAwait(false);
+        await JsonAnswer.WriteAsync(
+            context, new ComparisonReport("all states are equal", index), StatusJson.Readable.ComparisonReport).ConfigureAwait(false);
     }
 
     /// <summary>Backups run unattended, so an election must not make one fail.</summary>

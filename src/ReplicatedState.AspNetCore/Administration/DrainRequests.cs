@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
@@ -59,7 +60,7 @@ internal sealed partial class DrainRequests(ReplicatedNode node, NodeConfigurati
     }
 
     private static Task WriteAsync(HttpContext context, DrainReport report) =>
-        context.Response.WriteAsJsonAsync(report, StatusJson.Readable.DrainReport, cancellationToken: context.RequestAborted);
+        JsonAnswer.WriteAsync(context, report, StatusJson.Readable.DrainReport);
 
     [LoggerMessage(
         140, LogLevel.Information, "Node {Name} is drained: it gives up leadership, and isn't ready until it is undrained or restarted")]

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Status;
 
 namespace ReplicatedState.AspNetCore.Administration;
@@ -50,5 +51,5 @@ internal sealed class ReadRequests(ClusterReader cluster, HealthReporter health,
         WriteAsync(context, cluster.Leadership(context.Request.Group()), StatusJson.Readable.LeadershipInfo);
 
     private static Task WriteAsync<T>(HttpContext context, T report, JsonTypeInfo<T> type) =>
-        context.Response.WriteAsJsonAsync(report, type, cancellationToken: context.RequestAborted);
+        JsonAnswer.WriteAsync(context, report, type);
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Administration;
@@ -11,7 +12,7 @@ namespace ReplicatedState.AspNetCore.Administration;
 internal sealed class UpgradeRequests(ReplicatedNode node, ClusterChanges changes, ClusterReader cluster)
 {
     public Task StatusAsync(HttpContext context) =>
-        context.Response.WriteAsJsonAsync(Describe(), StatusJson.Readable.UpgradeReport, cancellationToken: context.RequestAborted);
+        JsonAnswer.WriteAsync(context, Describe(), StatusJson.Readable.UpgradeReport);
 
     public async Task VersionAsync(HttpContext context)
     {
@@ -57,9 +58,6 @@ internal sealed class UpgradeRequests(ReplicatedNode node, ClusterChanges change
     private static async Task AnswerAsync(HttpContext context, Func<bool> isKnownHere, string message)
     {
         await ClusterChanges.LearnAsync(isKnownHere, context.RequestAborted).ConfigureAwait(false);
-        await context.Response.WriteAsJsonAsync(
-            new ActivationReport(message),
-            StatusJson.Readable.ActivationReport,
-            cancellationToken: context.RequestAborted).ConfigureAwait(false);
+        await JsonAnswer.WriteAsync(context, new ActivationReport(message), StatusJson.Readable.ActivationReport).ConfigureAwait(false);
     }
 }

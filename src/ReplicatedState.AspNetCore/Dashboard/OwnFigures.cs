@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
@@ -14,7 +15,7 @@ internal sealed class OwnFigures(ReplicatedNode node, NodeConfiguration configur
     public const string Path = "/replicatedstate.dashboard.v1/figures";
 
     public Task AnswerAsync(HttpContext context) =>
-        context.Response.WriteAsJsonAsync(Read(), DashboardJson.Default.NodeFigures, cancellationToken: context.RequestAborted);
+        JsonAnswer.WriteAsync(context, Read(), DashboardJson.Default.NodeFigures);
 
     public NodeFigures Read()
     {

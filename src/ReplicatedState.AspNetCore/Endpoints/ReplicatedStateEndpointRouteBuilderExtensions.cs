@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using ReplicatedState.AspNetCore.Administration;
+using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Observability;
@@ -48,8 +49,7 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
         bool withStateHash = context.Request.Query["state_hash"] == "true";
         StatusReport report = await context.RequestServices.GetRequiredService<StatusReporter>()
             .ReportAsync(withStateHash, context.RequestAborted).ConfigureAwait(false);
-        await context.Response.WriteAsJsonAsync(
-            report, StatusJson.Readable.StatusReport, cancellationToken: context.RequestAborted).ConfigureAwait(false);
+        await JsonAnswer.WriteAsync(context, report, StatusJson.Readable.StatusReport).ConfigureAwait(false);
     }
 
     private static Task LivenessAsync(HttpContext context) =>
@@ -74,9 +74,7 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
     private static Task WriteAsync(HttpContext context, string? error, string? warning)
     {
         context.Response.StatusCode = error is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-        return context.Response.WriteAsJsonAsync(
-            new HealthReport(error is null, error is null ? "healthy" : "unhealthy", error, warning),
-            StatusJson.Readable.HealthReport,
-            cancellationToken: context.RequestAborted);
+        var report = new HealthReport(error is null, error is null ? "healthy" : "unhealthy", error, warning);
+        return JsonAnswer.WriteAsync(context, report, StatusJson.Readable.HealthReport);
     }
 }

@@ -156,6 +156,34 @@ public sealed class CallRouteTests
     [InlineData("/consensus/cluster/nodes", """{"node_id": "n9", "address": "127.0.0.1", "port": 1}""", true)]
     public async Task A_request_that_the_hosts_timeout_cancels_is_no_success(string route, string body, bool isAmbiguous)
     {
+        (HttpStatusCode status, JsonNode answer) = await AskLeaderlessNodeAsync(
+            static app => app.UseRequestTimeouts(), HttpMethod.Post, route, new StringContent(body, Encoding.UTF8, "application/json"));
+
+        Assert.Equal(HttpStatusCode.GatewayTimeout, status);
+        Assert.Equal(isAmbiguous, (bool)answer["ambiguous"]!);
+    }
+
+    [Theory]
+    [InlineData("/consensus/leader")]
+    [InlineData("/consensus/health/detailed")]
+    public async Task A_request_that_is_cancelled_when_its_report_is_ready_gets_only_that_report(string route)
+    {
+        (HttpStatusCode status, JsonNode answer) = await AskLeaderlessNodeAsync(
+            static app => app.Use(static (context, next) =>
+            {
+                context.RequestAborted = new CancellationToken(canceled: true);
+                return next(context);
+            }),
+            HttpMethod.Get,
+            route);
+
+        Assert.Contains(status, (HttpStatusCode[])[HttpStatusCode.OK, HttpStatusCode.ServiceUnavailable]);
+        Assert.Null(answer["ambiguous"]);
+    }
+
+    private static async Task<(HttpStatusCode Status, JsonNode Answer)> AskLeaderlessNodeAsync(
+        Action<WebApplication> addMiddleware, HttpMethod method, string route, HttpContent? body = null)
+    {
         // The other founder never starts, so there is no leader.
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -168,19 +196,17 @@ public sealed class CallRouteTests
                 consensus.Peers.Add(new PeerEntry { Id = name, Address = "127.0.0.1", Port = Ports.Take() });
         }).AddStateMachine<Shop>();
         await using WebApplication app = builder.Build();
-        app.UseRequestTimeouts();
+        addMiddleware(app);
         app.MapReplicatedState();
         app.MapReplicatedStateCalls();
         await app.StartAsync();
         using var client = new HttpClient();
-
-        using HttpResponseMessage answer = await client.PostAsync(
-            $"http://127.0.0.1:{http}{route}", new StringContent(body, Encoding.UTF8, "application/json"));
-
-        Assert.Equal(HttpStatusCode.GatewayTimeout, answer.StatusCode);
-        Assert.Equal(isAmbiguous, (bool)JsonNode.Parse(await answer.Content.ReadAsStringAsync())!["ambiguous"]!);
+        using var request = new HttpRequestMessage(method, $"http://127.0.0.1:{http}{route}") { Content = body };
+        using HttpResponseMessage answer = await client.SendAsync(request);
+        string json = await answer.Content.ReadAsStringAsync();
         await app.StopAsync();
         data.Delete(recursive: true);
+        return (answer.StatusCode, JsonNode.Parse(json)!);
     }
 
     /// <summary>Accepts requests with the right password.</summary>
