@@ -58,7 +58,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// The maximum size of an encoded command, query or result, in bytes (<c>transport.max_message_size</c>). At least 1024; the default is
-    /// 4 MiB. Nodes cut pages of results and of events to it, unless they forward the call to the leader.
+    /// 4 MiB. Nodes cut pages of results and of events to it.
     /// </summary>
     public int MaxMessageSize { get; set; } = 4 * 1024 * 1024;
 

@@ -48,7 +48,7 @@ public sealed class RequestBuffer : IBufferWriter<byte>, IDisposable
         return _bytes.Array.AsSpan(_written);
     }
 
-    /// <summary>Returns the buffer to the pool. A second call does nothing.</summary>
+    /// <summary>Returns the buffer to the pool. Call it once, and not after a channel has taken it: the next call reuses it.</summary>
     public void Dispose()
     {
         if (!_rented)

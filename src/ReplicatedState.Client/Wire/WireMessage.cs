@@ -84,7 +84,7 @@ internal sealed class WireMessage : IOutgoingMessage, IDisposable
         return ReplyBuffer.Adopt(_bytes, start, result.Length);
     }
 
-    /// <summary>Returns the memory to the pool. A second call does nothing.</summary>
+    /// <summary>Returns the memory to the pool. Call it once: the next message may be the same object.</summary>
     public void Dispose()
     {
         byte[] bytes = Interlocked.Exchange(ref _bytes, []);

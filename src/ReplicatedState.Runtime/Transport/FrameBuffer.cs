@@ -58,7 +58,7 @@ public sealed class FrameBuffer : IBufferWriter<byte>, IDisposable
         return _bytes.Array.AsSpan(End);
     }
 
-    /// <summary>Returns the frame to the pool. A second call does nothing.</summary>
+    /// <summary>Returns the frame to the pool. Call it once: the next sender may rent the same object.</summary>
     public void Dispose()
     {
         if (Interlocked.Exchange(ref _rented, 0) == 0)

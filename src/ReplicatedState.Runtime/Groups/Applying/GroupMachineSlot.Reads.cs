@@ -157,8 +157,8 @@ internal sealed partial class GroupMachineSlot
             if (machine.MayHaveDroppedEvent(watch.EventId, from))
             {
                 oldest = new EventPosition(0, 0, machine.EventsFloor);
-                message = $"The machine keeps its events from {oldest.Index}.{oldest.Ordinal} on, "
-                    + $"and the watch asks for those from {from.Index}.{from.Ordinal} on. Read the state anew, and watch from there.";
+                message = $"The machine keeps its events from entry {oldest.Index} (event {oldest.Ordinal}) on, and the watch asks for "
+                    + $"those from entry {from.Index} (event {from.Ordinal}) on. Read the state anew, and watch from there.";
                 return ReplyStatus.TooFarBehind;
             }
 
