@@ -1,3 +1,3 @@
 IDistributedApplicationBuilder builder = DistributedApplication.CreateBuilder(args);
-builder.AddReplicatedState("orders", nodes: 3);
+builder.AddReplicatedState("orders", "../KeyValue", nodes: 3);
 builder.Build().Run();

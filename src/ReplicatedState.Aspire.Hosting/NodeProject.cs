@@ -1,23 +1,30 @@
 using System.Reflection;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 
 namespace Aspire.Hosting;
 
-/// <summary>Adds a node's project, by the class that Aspire generates for each reference of the app host.</summary>
+/// <summary>Adds a node's project: by its path, or by the class that <c>Aspire.AppHost.Sdk</c> generates for a reference.</summary>
 internal static class NodeProject
 {
-    /// <summary>Adds a project without its own endpoints, because all nodes would listen on the same ports.</summary>
-    public static IResourceBuilder<ProjectResource> Add<TProject>(IDistributedApplicationBuilder builder, string node)
-        where TProject : IProjectMetadata, new() =>
-        builder.AddProject<TProject>(node, static options => options.ExcludeLaunchProfile = options.ExcludeKestrelEndpoints = true);
+    public static IResourceBuilder<DotnetProjectResource> Add(IDistributedApplicationBuilder builder, string node, string path) =>
+        builder.AddDotnetProject(node, path, ExcludeEndpoints);
+
+#pragma warning disable CS0618 // Only AddProject gives the ProjectResource that the overloads without a path promise.
+    public static IResourceBuilder<ProjectResource> AddReferenced<TProject>(IDistributedApplicationBuilder builder, string node)
+        where TProject : IProjectMetadata, new() => builder.AddProject<TProject>(node, ExcludeEndpoints);
+#pragma warning restore CS0618
 
     /// <summary>Adds the project that is named like the cluster, or else the only one.</summary>
-    /// <remarks>If it were added by its path, Aspire would build it for all nodes at once, into the same folder.</remarks>
     public static IResourceBuilder<ProjectResource> AddFound(IDistributedApplicationBuilder builder, string cluster, string node) =>
-        typeof(NodeProject).GetMethod(nameof(Add))!
+        typeof(NodeProject).GetMethod(nameof(AddReferenced))!
             .MakeGenericMethod(Find(cluster, builder.AppHostAssembly))
             .CreateDelegate<Func<IDistributedApplicationBuilder, string, IResourceBuilder<ProjectResource>>>()
             .Invoke(builder, node);
+
+    /// <summary>With the project's own endpoints, all nodes would listen on the same ports.</summary>
+    private static void ExcludeEndpoints(ProjectResourceOptions options) =>
+        options.ExcludeLaunchProfile = options.ExcludeKestrelEndpoints = true;
 
     private static Type Find(string cluster, Assembly? appHost)
     {
@@ -29,7 +36,7 @@ internal static class NodeProject
         throw new DistributedApplicationException(
             $"The project of the cluster '{cluster}' isn't clear: the app host references "
             + $"[{string.Join(", ", projects.Select(static project => project.Name).Order(StringComparer.Ordinal))}]. "
-            + $"Name it: AddReplicatedState<Projects.YourService>(\"{cluster}\").");
+            + $"Give its path: AddReplicatedState(\"{cluster}\", \"../YourService\").");
     }
 
     /// <summary>The cluster "order-book" matches OrderBook, and Shop.OrderBook, whose class is Shop_OrderBook.</summary>

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text;
 using Npgsql;
 using ReplicatedState.Runtime.Storage;
@@ -9,6 +10,11 @@ internal sealed class Database : IDisposable
 {
     public const string WayOut = $"If the log is lost, the node needs an empty schema. {Advice.ReplaceNode}";
     private const string Keys = "storage.postgres_options.";
+
+    /// <summary>Npgsql 11 refuses them. They never affected the store, and must not keep an upgraded node from starting.</summary>
+    private static readonly string[] RemovedKeywords =
+        ["Multiplexing", "Write Coalescing Buffer Threshold Bytes", "WriteCoalescingBufferThresholdBytes"];
+
     private readonly NpgsqlDataSource _source;
 
     public Database(PostgresOptions options, string schema)
@@ -23,7 +29,7 @@ internal sealed class Database : IDisposable
         NpgsqlConnectionStringBuilder settings = Parse(options.ConnectionString);
         settings.ApplicationName ??= "ReplicatedState";
         // The lock ends with the session, so closing a connection must end the session.
-        settings.Pooling = settings.Multiplexing = settings.Enlist = false;
+        settings.Pooling = settings.Enlist = false;
         settings.Timeout = settings.CommandTimeout = (int)Math.Ceiling(options.CommandTimeout.TotalSeconds);
         settings.CancellationTimeout = -1; // a timeout breaks the connection at once
         // "primary" would include a read-only one.
@@ -59,8 +65,11 @@ internal sealed class Database : IDisposable
     {
         try
         {
+            var keys = new DbConnectionStringBuilder { ConnectionString = text };
+            foreach (string removed in RemovedKeywords)
+                keys.Remove(removed);
             // In libpq's form, with spaces between the keys, all the rest would be the host, which messages name.
-            if (new NpgsqlConnectionStringBuilder(text) is { Host: { Length: > 0 } host } settings && !HoldsMore(host))
+            if (new NpgsqlConnectionStringBuilder(keys.ConnectionString) is { Host: { Length: > 0 } host } settings && !HoldsMore(host))
                 return settings;
         }
         catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)

@@ -14,7 +14,7 @@ internal static class Diagnosis
         + "using System.Linq; using System.Text; using System.Threading; using System.Threading.Tasks; using MessagePack; "
         + "using ReplicatedState;\n";
 
-    internal static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.CSharp14);
+    internal static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.CSharp15);
 
     internal static readonly CSharpCompilationOptions CompilationOptions =
         new(OutputKind.DynamicallyLinkedLibrary, nullableContextOptions: NullableContextOptions.Enable, allowUnsafe: true);

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Dotnet;
 using Aspire.Hosting.Testing;
 
 namespace ReplicatedState.Aspire.Tests;
@@ -16,7 +17,7 @@ public sealed class AspireTests : IDisposable
     [Trait("Category", "Long")]
     public async Task The_sample_runs_three_nodes_and_two_of_them_bring_the_data_back_at_other_ports()
     {
-        await using (DistributedApplication app = await StartAsync("11000-12999", absent: null))
+        await using (DistributedApplication app = await StartAsync("11000-12999"))
         {
             foreach (string node in Nodes)
             {
@@ -36,9 +37,26 @@ public sealed class AspireTests : IDisposable
             await app.StopAsync();
         }
 
-        await using DistributedApplication again = await StartAsync("13000-14999", absent: "orders-1");
+        await using DistributedApplication again = await StartAsync(
+            "13000-14999", static builder => builder.CreateResourceBuilder<DotnetProjectResource>("orders-1").WithExplicitStart());
         Assert.Equal("paid", await CallAsync(again, "read", new { key = "17" }));
         await again.StopAsync();
+    }
+
+    [Fact]
+    [Trait("Category", "Long")]
+    public async Task A_cluster_of_a_referenced_project_runs_with_its_data_directory_and_its_nodes_settings()
+    {
+        await using DistributedApplication app = await StartAsync("11000-12999", builder => builder
+            .AddReplicatedState<Projects.Shop_OrderBook>("stock", nodes: 1)
+            .WithDataDirectory(_data)
+            .WithNodes(static node => node.WithEnvironment("CONSENSUS_CLUSTER_ID", "renamed")));
+
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("stock", _patience.Token);
+        using HttpClient http = app.CreateHttpClient("stock-1", "http");
+        Assert.Contains("\"renamed\"", await http.GetStringAsync("/consensus/status"), StringComparison.Ordinal);
+        Assert.NotEmpty(Directory.GetFiles(Path.Combine(_data, "stock-1")));
+        await app.StopAsync();
     }
 
     [Fact]
@@ -46,7 +64,7 @@ public sealed class AspireTests : IDisposable
     {
         Directory.CreateDirectory(Path.Combine(_data, "orders-4"));
 
-        Exception refusal = await Assert.ThrowsAsync<AggregateException>(() => StartAsync("11000-12999", absent: null));
+        Exception refusal = await Assert.ThrowsAsync<AggregateException>(() => StartAsync("11000-12999"));
 
         Assert.Contains($"Delete {_data}", refusal.Message, StringComparison.Ordinal);
     }
@@ -58,9 +76,9 @@ public sealed class AspireTests : IDisposable
 
         ReplicatedStateResource named = builder.AddReplicatedState("order-book", nodes: 1).Resource;
         Assert.IsType<Projects.Shop_OrderBook>(Assert.Single(named.Nodes).GetProjectMetadata());
-        Assert.Equal(5, builder.AddReplicatedState<Projects.KeyValue>("stock", nodes: 5).Resource.Nodes.Count);
+        Assert.Equal(5, builder.AddReplicatedState<Projects.Shop_OrderBook>("stock", nodes: 5).Resource.Nodes.Count);
         string unclear = Assert.Throws<DistributedApplicationException>(() => builder.AddReplicatedState("billing")).Message;
-        Assert.Contains("[Shop_OrderBook, Shop_Web]", unclear, StringComparison.Ordinal);
+        Assert.Contains("[Shop_OrderBook, Shop_Web]. Give its path", unclear, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -87,7 +105,7 @@ public sealed class AspireTests : IDisposable
         return (string?)JsonNode.Parse(text)!["result"];
     }
 
-    private async Task<DistributedApplication> StartAsync(string ports, string? absent)
+    private async Task<DistributedApplication> StartAsync(string ports, Action<IDistributedApplicationBuilder>? configure = null)
     {
         // The orchestrator looks for a container engine although no container runs. It must not find this computer's, nor a Kubernetes.
         Environment.SetEnvironmentVariable("DOCKER_HOST", $"unix://{_data}/none");
@@ -95,9 +113,8 @@ public sealed class AspireTests : IDisposable
         Environment.SetEnvironmentVariable("KUBERNETES_SERVICE_HOST", null);
         IDistributedApplicationTestingBuilder builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.AppHost>(
             ["ASPIRE_CONTAINER_RUNTIME=docker", "ASPIRE_VERSION_CHECK_DISABLED=true", $"ASPIRE_PROXYLESS_ENDPOINT_PORT_RANGE={ports}"]);
-        builder.CreateResourceBuilder<ReplicatedStateResource>("orders").WithDataDirectory(_data);
-        if (absent is not null)
-            builder.CreateResourceBuilder<ProjectResource>(absent).WithExplicitStart();
+        builder.CreateResourceBuilder<ReplicatedStateResource<DotnetProjectResource>>("orders").WithDataDirectory(_data);
+        configure?.Invoke(builder);
         DistributedApplication app = await builder.BuildAsync();
         try
         {

@@ -1,11 +1,13 @@
 using Aspire.Hosting;
 
-// What Aspire would generate if this assembly were an app host with two projects.
+// What Aspire.AppHost.Sdk would generate if this assembly were an app host with two projects.
 namespace Projects;
 
 public sealed class Shop_OrderBook : IProjectMetadata
 {
-    public string ProjectPath => new KeyValue().ProjectPath;
+    public string ProjectPath => Path.GetFullPath("../KeyValue/KeyValue.csproj", AppHost.ProjectPath);
+
+    public bool SuppressBuild => true;
 }
 
 public sealed class Shop_Web : IProjectMetadata

@@ -32,7 +32,7 @@ internal static class DefaultValue
                 $"({type.ToDeclaredName()}){System.Convert.ToString(constant, CultureInfo.InvariantCulture)}",
             long value when value == long.MinValue => "long.MinValue",
             int value when value == int.MinValue => "int.MinValue",
-            object value => SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false),
+            object value => SymbolDisplay.FormatPrimitive(value, quoteStrings: true, useHexadecimalNumbers: false)!,
         };
     }
 

@@ -1,7 +1,8 @@
 using System.Net;
 using DnsClient;
-using DnsClient.Protocol;
 using ReplicatedState.AspNetCore.Configuration;
+using AddressRecord = DnsClient.Protocol.AddressRecord;
+using SrvRecord = DnsClient.Protocol.SrvRecord;
 
 namespace ReplicatedState.AspNetCore.Discovery;
 

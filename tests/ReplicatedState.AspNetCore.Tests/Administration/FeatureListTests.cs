@@ -143,7 +143,7 @@ public sealed class FeatureListTests : IAsyncLifetime
         using HttpResponseMessage answer = await Http.SendAsync(request);
         string text = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.StatusCode == expected, $"{method} {route}: {answer.StatusCode} {text}{Environment.NewLine}{Outputs}");
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     private Uri AddressOf(int node, string route) => new($"http://127.0.0.1:{_httpPorts[node]}/consensus/{route}");

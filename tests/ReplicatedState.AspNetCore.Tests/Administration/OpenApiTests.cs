@@ -166,7 +166,7 @@ public sealed class OpenApiTests
         using HttpResponseMessage answer = await node.GetAsync("/openapi/v1.json");
         string text = await answer.Content.ReadAsStringAsync();
         Assert.True(answer.IsSuccessStatusCode, text);
-        return JsonDocument.Parse(text).RootElement;
+        return JsonElement.Parse(text);
     }
 
     private sealed record Sale(string Season);

@@ -139,7 +139,7 @@ internal sealed class ShopCluster(Action<WebApplicationBuilder, string>? configu
     /// <summary>A response.</summary>
     internal sealed record Reply(HttpStatusCode Status, string Text, Dictionary<string, string> Headers)
     {
-        public JsonElement Json => JsonDocument.Parse(Text).RootElement;
+        public JsonElement Json => JsonElement.Parse(Text);
 
         public JsonElement this[string name] => Json.GetProperty(name);
     }

@@ -100,6 +100,6 @@ internal sealed class ShopNode : IAsyncDisposable
     internal sealed record Answer(HttpStatusCode Status, string? ContentType, string? Session, bool SaysRetryAfter, string Text)
     {
         /// <summary>A member of the JSON object.</summary>
-        public JsonElement this[string name] => JsonDocument.Parse(Text).RootElement.GetProperty(name);
+        public JsonElement this[string name] => JsonElement.Parse(Text).GetProperty(name);
     }
 }

@@ -66,7 +66,7 @@ internal sealed record Load(long Calls, TimeSpan Time, TimeSpan Servers, TimeSpa
         var load = new Load(
             Volatile.Read(ref answered) - before, time.Elapsed, cluster.Cpu - servers, Environment.CpuUsage.TotalTime - own);
         Volatile.Write(ref isOver, true);
-        await Task.WhenAny(clients, Task.Delay(TimeSpan.FromSeconds(5)));
+        await clients.WaitAsync(TimeSpan.FromSeconds(5)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (failed > 0)
             Console.Error.WriteLine($"{failed} calls to {cluster.Name} failed, and aren't counted.");
         Array.ForEach(nodes, node => node.Dispose());

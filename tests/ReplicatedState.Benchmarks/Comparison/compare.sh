@@ -39,7 +39,7 @@ build Comparison
 
 # Becomes node $2 of system $1, which serves the load from port $3 on, and its peers from five ports above.
 run() {
-  local peers=$(($3 + 5)) url=http://127.0.0.1 ours=KvNode/bin/Release/net10.0/KvNode.dll
+  local peers=$(($3 + 5)) url=http://127.0.0.1 ours=KvNode/bin/Release/net11.0/KvNode.dll
   local place=("$2" "$peers" "$3" 3 "$data/$1$2")
   export CONSENSUS_ADVANCED__ENABLE_LEASED_READS=true
   [ -z "${INSTANCES:-}" ] || export KV_IDLE_INSTANCES=$((INSTANCES - 1))
@@ -56,7 +56,7 @@ run() {
       --listen-client-urls "$url:$(($3 + $2))" --advertise-client-urls "$url:$(($3 + $2))" \
       --listen-peer-urls "$url:$((peers + $2))" --initial-advertise-peer-urls "$url:$((peers + $2))" \
       --initial-cluster "n0=$url:$peers,n1=$url:$((peers + 1)),n2=$url:$((peers + 2))" ;;
-    *) exec dotnet OtherNode/bin/Release/net10.0/OtherNode.dll "${place[@]}" "$1" ;;
+    *) exec dotnet OtherNode/bin/Release/net11.0/OtherNode.dll "${place[@]}" "$1" ;;
   esac
 }
 
@@ -71,5 +71,5 @@ for system in $systems; do
   port=$((port + 10))
 done
 
-dotnet Comparison/bin/Release/net10.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(?=${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
+dotnet Comparison/bin/Release/net11.0/Comparison.dll "${1:-3}" "${SECS:-2}" "^(?=${ROWS:-}).* (${steps// /|})\$" "$data" "${clusters[@]}" ||
   refuse "$(tail -n 5 "$data"/*.log)"

@@ -13,7 +13,7 @@ int commands = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture
 int types = args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 500;
 int rounds = args.Length > 2 ? int.Parse(args[2], CultureInfo.InvariantCulture) : 5;
 
-var options = new CSharpParseOptions(LanguageVersion.CSharp14);
+var options = new CSharpParseOptions(LanguageVersion.CSharp15);
 ImmutableArray<MetadataReference> references =
     [.. ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!)
         .Split(Path.PathSeparator)

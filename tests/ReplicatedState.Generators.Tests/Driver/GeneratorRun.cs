@@ -7,7 +7,7 @@ namespace ReplicatedState.Generators.Tests.Driver;
 /// <summary>One run of the generator over source text, with every step tracked.</summary>
 internal sealed class GeneratorRun
 {
-    private static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.CSharp14);
+    private static readonly CSharpParseOptions ParseOptions = new(LanguageVersion.CSharp15);
 
     /// <summary>A warning that the SDK suppresses too, about references between assemblies of different framework versions.</summary>
     private static readonly Dictionary<string, ReportDiagnostic> UnifiedAssemblies =

@@ -11,7 +11,7 @@ namespace ReplicatedState.Generators.Tests.RandomMachines;
 internal static class Compiler
 {
     private static readonly CSharpParseOptions ParseOptions =
-        new CSharpParseOptions(LanguageVersion.CSharp14, DocumentationMode.None).WithFeatures([new("run-nullable-analysis", "never")]);
+        new CSharpParseOptions(LanguageVersion.CSharp15, DocumentationMode.None).WithFeatures([new("run-nullable-analysis", "never")]);
 
     private static readonly ImmutableArray<MetadataReference> References =
     [

@@ -67,7 +67,7 @@ public sealed class HttpCallTests
             using HttpResponseMessage answer = await http.SendAsync(request);
             string text = await answer.Content.ReadAsStringAsync();
             Assert.True(answer.StatusCode == HttpStatusCode.OK, $"{text}{nodes.Outputs}");
-            return (JsonDocument.Parse(text).RootElement, answer.Headers.GetValues("X-Session-Token").Single());
+            return (JsonElement.Parse(text), answer.Headers.GetValues("X-Session-Token").Single());
         }
     }
 }

@@ -77,7 +77,7 @@ internal sealed partial class SampleReadme(string sample) : IAsyncDisposable
         {
             string project = Path.Combine(Build.RepositoryRoot, words[Array.IndexOf(words, "--project") + 1]);
             Nodes.Add(BankProcess.StartProgram(
-                Path.Combine(project, "bin", Build.Configuration, "net10.0", $"{sample}.dll"),
+                Path.Combine(project, "bin", Build.Configuration, "net11.0", $"{sample}.dll"),
                 [.. words[(Array.IndexOf(words, "--") + 1)..], $"--contentRoot={_data}", "--consensus:storage:low_space=0"]));
         }
 

@@ -49,7 +49,7 @@ public sealed class PackedFeed : IAsyncLifetime
             Path.Combine(probe, "probe.csproj"),
             $"""
             <Project Sdk="Microsoft.NET.Sdk">
-              <PropertyGroup><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+              <PropertyGroup><TargetFramework>net11.0</TargetFramework></PropertyGroup>
               <ItemGroup><PackageReference Include="ReplicatedState.Abstractions" Version="{Build.Version}" /></ItemGroup>
             </Project>
             """);

@@ -12,7 +12,7 @@ public sealed class PublishTests(PackedFeed feed)
         Write("Published.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
               </PropertyGroup>
               <ItemGroup>
                 <PackageReference Include="ReplicatedState" Version="{Build.Version}" />

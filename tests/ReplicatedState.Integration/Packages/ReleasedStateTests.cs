@@ -27,6 +27,10 @@ public sealed class ReleasedStateTests(PackedFeed feed)
         foreach (string file in Directory.EnumerateFiles(Path.Combine(released, "PublicApi")))
             File.Copy(file, Path.Combine(project, Path.GetFileName(file)));
 
+        // The one change that the upgrade asks of a program.
+        string csproj = Path.Combine(project, "PublicApi.csproj");
+        File.WriteAllText(csproj, File.ReadAllText(csproj).Replace(">net10.0<", ">net11.0<", StringComparison.Ordinal));
+
         await RunAsync("plain");
         await RunAsync(
             "encrypted", "--no-build", "-e", "CONSENSUS_SECURITY__ENABLE_ENCRYPTION=true", "-e", $"CONSENSUS_ENCRYPTION_KEY={Key}");

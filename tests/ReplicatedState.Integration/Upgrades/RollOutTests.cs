@@ -6,7 +6,7 @@ using RollOut;
 
 namespace ReplicatedState.Integration.Upgrades;
 
-/// <summary>The upgrade of the library from the release without behaviour levels to this build, with real processes of both.</summary>
+/// <summary>The upgrade from the release without behaviour levels, on .NET 10, to this build, with real processes of both.</summary>
 [Collection(nameof(PackedFeed))]
 public sealed class RollOutTests(PackedFeed feed)
 {
@@ -24,7 +24,7 @@ public sealed class RollOutTests(PackedFeed feed)
         Skip.IfNot(
             Directory.Exists(packages),
             $"!!! NO ROLL-OUT IS TESTED: the packages of the release {Release} are missing; they belong into {packages}.");
-        string before = await BuildAsync("before", packages, $"0.1.0-{Release}");
+        string before = await BuildAsync("before", packages, $"0.1.0-{Release}", "-p:Runtime=net10.0");
         string now = await BuildAsync("now", feed.Feed, Build.Version, "-p:Levels=true");
 
         await using var nodes = new RollOutTrio();

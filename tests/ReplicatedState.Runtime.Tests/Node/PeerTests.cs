@@ -75,10 +75,11 @@ public sealed class PeerTests
         peer.Attach(link);
         Task snapshot = await BeginSnapshotAsync(peer, link);
         Task waiting = OnThread(call);
-        Task first = await Task.WhenAny(waiting, Task.Delay(100));
+        await Task.Delay(100);
+        bool hasWaited = !waiting.IsCompleted;
         link.Released.SetResult();
         await Task.WhenAll(snapshot, waiting);
-        Assert.NotSame(waiting, first);
+        Assert.True(hasWaited);
     }
 
     private static async Task<Task> BeginSnapshotAsync(Peer peer, HoldingLink link)

@@ -50,7 +50,7 @@ public sealed partial class PosixDiskTests : IDisposable
         {
             replacing = Task.Run(() => _disk.Replace(In("file"), "new"u8));
             Assert.True(SpinWait.SpinUntil(() => replacing.IsCompleted || File.Exists(In("file.new")), TimeSpan.FromMinutes(1)));
-            await Task.WhenAny(replacing, Task.Delay(100));
+            await Task.Delay(100);
         }
 
         await replacing;

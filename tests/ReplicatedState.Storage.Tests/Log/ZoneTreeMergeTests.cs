@@ -26,7 +26,7 @@ public sealed class ZoneTreeMergeTests : IDisposable
         Task writing = Task.Factory.StartNew(() => Write(store, 30, syncs), TaskCreationOptions.LongRunning);
 
         SpinWait.SpinUntil(() => Volatile.Read(ref _written) >= 8, TimeSpan.FromSeconds(60));
-        await Task.WhenAny(writing, Task.Delay(500));
+        await Task.Delay(500);
         ulong held = Volatile.Read(ref _written);
         disk.Set();
         await writing;

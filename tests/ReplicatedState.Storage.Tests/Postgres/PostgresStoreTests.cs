@@ -64,6 +64,18 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.False(Disk.DirectoryExists("/data/raft"));
     }
 
+    [SkippableTheory]
+    [InlineData("Multiplexing=true")]
+    [InlineData("multiplexing=false;Write Coalescing Buffer Threshold Bytes=1000")]
+    [InlineData("WriteCoalescingBufferThresholdBytes=1000")]
+    public void Keywords_that_Npgsql_removed_are_ignored(string keywords)
+    {
+        Options.ConnectionString = $"{Server.ConnectionString};{keywords}";
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        Assert.Equal("a", Letters(store));
+    }
+
     [SkippableFact]
     public void A_role_needs_nothing_but_a_schema_of_its_own()
     {

@@ -39,7 +39,8 @@ public sealed class LeavingTheSimulationTests
         {
             await Task.Yield();
             await call.DelayAsync(TimeSpan.FromMilliseconds(call.Random.Between(1, 50)));
-            await Task.WhenAny(purse.CoinsOfAsync("a").AsTask(), Task.Delay(TimeSpan.FromMilliseconds(3), call.Time));
+            Task timeout = Task.Delay(TimeSpan.FromMilliseconds(3), call.Time);
+            await Task.WhenAny(purse.CoinsOfAsync("a").AsTask(), timeout);
         }).RunAsync(4);
         Assert.True(run.Calls > 20);
     }
