@@ -106,12 +106,17 @@ internal static class CodecEmitter
         {
             if (codecs[underlying].Shape == TypeShape.ImmutableArray)
                 code.Line("if (value is { IsDefault: true })", $"{ValueFormat}.NoteDefaultArray();");
-            code.Line("if (value is { } some)", codecs.Write(underlying, "some"));
+            if (codecs[underlying].IsDeclaredUnion)
+                code.Line("if (value.HasValue && value.GetValueOrDefault().Value is null)", $"{ValueFormat}.NoteEmptyUnion();");
+
+            // A pattern would look into a union.
+            code.Line("if (value.HasValue)", codecs.Write(underlying, "value.GetValueOrDefault()"));
             code.Line("else", "writer.WriteNil();");
         }
 
+        // A plain null would be converted to the underlying type, if that has a conversion from a reference type.
         using (OpenRead(code, type))
-            code.Line($"return reader.TryReadNil() ? null : {codecs.Read(underlying, "origin")};");
+            code.Line($"return reader.TryReadNil() ? default({type.TypeName}) : {codecs.Read(underlying, "origin")};");
     }
 
     private static void EmitTuple(CodeWriter code, TypeModel type, CodecCalls codecs)

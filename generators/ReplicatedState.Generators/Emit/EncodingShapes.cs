@@ -79,7 +79,7 @@ internal sealed class EncodingShapes(MachineModel machine)
         if (type.Shape == TypeShape.Enum)
             return string.Join(" ", type.EnumMembers.Select(static member => $"{member.Name}={member.Value}"));
         if (type.Shape == TypeShape.Union)
-            return string.Join(" ", type.CaseNumbers.Zip(type.Arguments, (number, use) => $"{machine.Types[use.Type].ShortName}={number}"));
+            return string.Join(" ", type.CaseNumbers.Select((number, place) => $"{type.CaseName(place, machine.Types)}={number}"));
         if (type.IsNamed)
             return "";
         string written = string.Join(" ", type.Members.Select(member => member.Role == MemberRole.Hole ? "-" : NameOf(member)));

@@ -62,7 +62,9 @@ internal static class JsonEmitter
         TypeShape.Union =>
             [
                 $"{Type}.Union({Quote(type.ShortName)}"
-                + $"{string.Concat(type.CaseNumbers.Zip(type.Arguments, (number, use) => $", ({number}, {Quote(machine.Types[use.Type].ShortName)}, {New(use)})"))}),"
+                + string.Concat(type.CaseNumbers.Select((number, place) =>
+                    $", ({number}, {Quote(type.CaseName(place, machine.Types))}, {New(type.Arguments[place])})"))
+                + "),"
             ],
         TypeShape.Custom => [$"{Type}.Formatted({Quote(type.ShortName)}),"],
         _ =>

@@ -66,7 +66,7 @@ internal static class StateHashEmitter
         {
             case TypeShape.Nullable:
                 code.Line("hasher.Add(value.HasValue);");
-                code.Line("if (value is { } some)", codecs.Hash(type.Arguments[0], "some"));
+                code.Line("if (value.HasValue)", codecs.Hash(type.Arguments[0], "value.GetValueOrDefault()"));
                 break;
             case TypeShape.Tuple:
                 HashNull(code, type);
@@ -112,10 +112,10 @@ internal static class StateHashEmitter
 
     private static void HashNull(CodeWriter code, TypeModel type)
     {
-        if (!type.IsReference)
+        if (!type.IsReference && !type.IsDeclaredUnion)
             return;
-        code.Line("hasher.Add(value is not null);");
-        code.Line("if (value is null)", "return;");
+        code.Line($"hasher.Add({UnionCodecEmitter.Held(type)} is not null);");
+        code.Line($"if ({UnionCodecEmitter.Held(type)} is null)", "return;");
         code.Separate();
     }
 

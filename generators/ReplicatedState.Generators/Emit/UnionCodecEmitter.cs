@@ -11,7 +11,7 @@ internal static class UnionCodecEmitter
     {
         using (CodecEmitter.OpenWrite(code, type))
         {
-            CodecEmitter.WriteNil(code);
+            CodecEmitter.WriteNil(code, $"{Held(type)} is null");
             EmitSwitch(code, type, codecs, static (code, calls, number, use) =>
             {
                 code.Line("writer.WriteArrayHeader(2);");
@@ -22,14 +22,20 @@ internal static class UnionCodecEmitter
 
         using (CodecEmitter.OpenRead(code, type))
         {
-            code.Line("if (reader.TryReadNil())", "return null;");
+            code.Line(
+                "if (reader.TryReadNil())",
+                type.IsDeclaredUnion ? $"return {ValueFormat}.EmptyUnion<{type.TypeName}>(origin);" : "return null;");
             code.Separate();
             code.Line($"{ValueFormat}.ReadTupleHeader(ref reader, 2);");
             code.Line("int number = reader.ReadInt32();");
             using (code.Open("switch (number)"))
             {
                 for (int i = 0; i < type.Arguments.Count; i++)
-                    code.Line($"case {type.CaseNumbers[i]}:", $"return {codecs.Read(type.Arguments[i], "origin")};");
+                {
+                    string read = codecs.Read(type.Arguments[i], "origin");
+                    code.Line($"case {type.CaseNumbers[i]}:", $"return {(type.IsDeclaredUnion ? $"new {type.TypeName}({read})" : read)};");
+                }
+
                 code.Line("default:", $"throw {ValueFormat}.UnknownCase(number, {Quote(type.Identifier)});");
             }
         }
@@ -38,24 +44,38 @@ internal static class UnionCodecEmitter
     /// <summary>Emits a switch over the exact type of <c>value</c>. Each case assigns the value to <c>some</c>.</summary>
     public static void EmitSwitch(CodeWriter code, TypeModel type, CodecCalls codecs, Action<CodeWriter, CodecCalls, int, TypeUse> emit)
     {
-        using (code.Open("switch (value)"))
+        using (code.Open($"switch ({Held(type)})"))
         {
             for (int i = 0; i < type.Arguments.Count; i++)
             {
                 TypeModel alternative = codecs[type.Arguments[i]];
-
-                // One case may derive from another, so the exact type decides.
-                string exactly = alternative.IsReference ? $" when some.GetType() == typeof({alternative.TypeName})" : "";
                 code.Separate();
-                using (code.Open($"case {alternative.TypeName} some{exactly}:"))
+                using (code.Open($"case {(type.IsDeclaredUnion ? AnyTypePattern(alternative, codecs) : ExactPattern(alternative))}:"))
                 {
+                    if (type.IsDeclaredUnion)
+                        code.Line($"var some = ({alternative.TypeName})held;");
                     emit(code, codecs, type.CaseNumbers[i], type.Arguments[i]);
                     code.Line("break;");
                 }
             }
 
             code.Separate();
-            code.Line("default:", $"throw {ValueFormat}.NoCase(value, typeof({type.TypeName}));");
+            code.Line("default:", $"throw {ValueFormat}.NoCase({Held(type)}, typeof({type.TypeName}));");
         }
     }
+
+    /// <summary>The expression for the value of the case, which is null if there is none.</summary>
+    public static string Held(TypeModel type) => type.IsDeclaredUnion ? "value.Value" : "value";
+
+    /// <summary>One case may derive from another, so the exact type decides.</summary>
+    private static string ExactPattern(TypeModel alternative) =>
+        $"{alternative.TypeName} some{(alternative.IsReference ? $" when some.GetType() == typeof({alternative.TypeName})" : "")}";
+
+    /// <summary>A tuple type can't be written as a pattern, and the runtime takes a <c>uint[]</c> for an <c>int[]</c>.</summary>
+    private static string AnyTypePattern(TypeModel alternative, CodecCalls codecs) =>
+        !alternative.IsReference
+        || alternative.Shape == TypeShape.Bytes
+        || (alternative.Shape == TypeShape.Array && !codecs[alternative.Arguments[0]].IsReference)
+            ? $"{{ }} held when held.GetType() == typeof({alternative.TypeName})"
+            : $"{{ }} held when typeof({alternative.TypeName}).IsInstanceOfType(held)";
 }

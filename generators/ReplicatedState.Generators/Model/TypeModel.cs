@@ -48,6 +48,12 @@ internal sealed record TypeModel
     /// <summary>Unions: the number of each case in <see cref="Arguments"/>.</summary>
     public EquatableArray<int> CaseNumbers { get; init; }
 
+    /// <summary>Unions that are declared with <c>union</c>: the name of each case, which may be of any type.</summary>
+    public EquatableArray<string> CaseNames { get; init; }
+
+    /// <summary>Whether it is declared with <c>union</c>: a struct that holds a value of one of its cases, or none by default.</summary>
+    public bool IsDeclaredUnion => Shape == TypeShape.Union && !IsReference;
+
     /// <summary>Objects, enums and cases of unions: the name in source.</summary>
     public string ShortName { get; init; } = "";
 
@@ -89,6 +95,10 @@ internal sealed record TypeModel
 
     /// <summary>Whether its decoder accepts different things depending on the origin of the bytes.</summary>
     public bool DependsOnOrigin { get; init; }
+
+    /// <summary>Unions: the name of the case at a place in <see cref="Arguments"/>.</summary>
+    public string CaseName(int place, EquatableArray<TypeModel> table) =>
+        IsDeclaredUnion ? CaseNames[place] : table[Arguments[place].Type].ShortName;
 }
 
 /// <summary>One member of an enum.</summary>

@@ -46,9 +46,7 @@ internal static class PortableValue
     private static string? Of(ExpressionSyntax value, SemanticModel model)
     {
         if (value is CollectionExpressionSyntax { Elements: var elements })
-            return ListOf(elements.Select(static element => (element as ExpressionElementSyntax)?.Expression), model) is { } list
-                ? $"[{list}]"
-                : null;
+            return Joined(elements.Select(element => OfCollectionElement(element, model))) is { } list ? $"[{list}]" : null;
         if (model.GetTypeInfo(value).Type is not { } type)
             return null;
         if (model.GetConstantValue(value) is { HasValue: true, Value: { } constant })
@@ -62,6 +60,13 @@ internal static class PortableValue
         // The initializer's own file may have suppressed a warning of null too.
         return OfMember(value, model) is { } text ? text + "!" : null;
     }
+
+    private static string? OfCollectionElement(CollectionElementSyntax element, SemanticModel model) => element switch
+    {
+        ExpressionElementSyntax single => Of(single.Expression, model),
+        WithElementSyntax arguments => Call("with", arguments.ArgumentList, model),
+        _ => null,
+    };
 
     private static string? OfMember(ExpressionSyntax value, SemanticModel model)
     {

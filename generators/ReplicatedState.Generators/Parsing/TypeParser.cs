@@ -203,6 +203,9 @@ internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilati
                 when (union.TypeKind == TypeKind.Interface || union.IsAbstract) && union.HasAttribute(KnownNames.Union):
                 _names[index] = Unique(union.Name);
                 return UnionParser.Parse(union, name, _names[index], this, out reason);
+            case INamedTypeSymbol { IsUnion: true } union:
+                _names[index] = Unique(union.Name + string.Concat(union.TypeArguments.Select(static argument => argument.Name)));
+                return DeclaredUnionParser.Parse(union, name, _names[index], this, out reason);
             case INamedTypeSymbol named
                 when (CollectionTypes.Refusal(named.OriginalDefinition.ToMetadataName()) ?? ObjectParser.Refusal(named)) is { } refusal:
                 reason = refusal;

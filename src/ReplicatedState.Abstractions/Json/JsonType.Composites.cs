@@ -47,7 +47,7 @@ public abstract partial class JsonType
     public static JsonType NamedObject(string name, bool isRecursive, params JsonMember[] members) =>
         new ObjectType(name, isNamed: true, isRecursive, members);
 
-    /// <summary>An interface or abstract class with <c>[Union]</c>.</summary>
+    /// <summary>A <c>union</c>, or an interface or abstract class with <c>[Union]</c>.</summary>
     /// <param name="name">The type's name in error messages.</param>
     /// <param name="cases">The number, name and type of each case.</param>
     public static JsonType Union(string name, params (int Number, string Name, JsonTypeUse Use)[] cases) => new UnionType(name, cases);

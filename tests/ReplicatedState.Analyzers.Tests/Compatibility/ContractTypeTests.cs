@@ -80,6 +80,20 @@ public sealed class ContractTypeTests
         Assert.Equal(ids, string.Join(' ', found.Select(static diagnostic => diagnostic.Id).Order(StringComparer.Ordinal)));
     }
 
+    [Theory]
+    [InlineData("int, Dictionary<int, string>, (int A, int B)", "")]
+    [InlineData("int, Dictionary<int, string>, (int A, int B), string", "RSM3012")]
+    [InlineData("Dictionary<int, string>, int, (int A, int B)", "RSM3010")]
+    [InlineData("int, Dictionary<int, string>", "RSM3010")]
+    public async Task The_cases_of_a_declared_union_keep_their_places(string cases, string ids)
+    {
+        string contract = await WrittenAsync("public union T(int, Dictionary<int, string>, (int A, int B));" + Machine);
+
+        Diagnostic[] found = await FindAsync($"public union T({cases});" + Machine, contract, null);
+
+        Assert.Equal(ids, string.Join(' ', found.Select(static diagnostic => diagnostic.Id).Order(StringComparer.Ordinal)));
+    }
+
     [Fact]
     public async Task A_type_in_a_generated_file_is_checked()
     {

@@ -102,6 +102,22 @@ public sealed class RefusedTypeTests
     [InlineData(
         "public sealed class Order { [Obsolete(\"Gone.\", error: true)] public int Id { get; set; } }",
         "has the member 'Id', which is [Obsolete] as an error, so the generated code can't read it; make that a warning")]
+    [InlineData("public union Order(int, Action);", "has the case Action, which is a delegate: code can't be replicated")]
+    [InlineData("public union Order(int?, string);", "has the nullable case int?; use Order?, or a case for no value")]
+    [InlineData("public union Order(int, string?);", "has the nullable case string?; use Order?, or a case for no value")]
+    [InlineData(
+        "public union Order(List<int>, IReadOnlyList<int>);",
+        "has the cases List<int> and IReadOnlyList<int>, and one value can be both; wrap one of them in a record")]
+    [InlineData(
+        "public union Order(IList<int>, IReadOnlySet<int>);",
+        "has the cases IList<int> and IReadOnlySet<int>, and one value can be both; wrap one of them in a record")]
+    [InlineData(
+        "public union Order(A, B); public record A; public record B : A;",
+        "has the cases A and B, and one value can be both; wrap one of them in a record")]
+    [InlineData(
+        "[System.Runtime.CompilerServices.Union] public readonly struct Order { private readonly int _number, _time; "
+        + "public Order(int number) => (_number, _time) = (number, 1); public object? Value => _number + _time; }",
+        "is a union with storage of its own; declare it with 'union', or give it a [MessagePackFormatter]")]
     [InlineData(
         "[Union(0, typeof(A))] public abstract class Order; file sealed class A : Order;",
         "has the [Union] case A, which is visible only in its own file; declare it 'internal' instead of 'file'")]

@@ -186,15 +186,15 @@ internal static class LibraryCodecs
 
     internal static void WriteNullableGenre(ref global::MessagePack.MessagePackWriter writer, global::Demo.Lending.Genre? value)
     {
-        if (value is { } some)
-            writer.Write((global::System.Byte)some);
+        if (value.HasValue)
+            writer.Write((global::System.Byte)value.GetValueOrDefault());
         else
             writer.WriteNil();
     }
 
     internal static global::Demo.Lending.Genre? ReadNullableGenre(ref global::MessagePack.MessagePackReader reader)
     {
-        return reader.TryReadNil() ? null : (global::Demo.Lending.Genre)reader.ReadByte();
+        return reader.TryReadNil() ? default(global::Demo.Lending.Genre?) : (global::Demo.Lending.Genre)reader.ReadByte();
     }
 
     internal static void WriteDictionaryOfGenreToInt32(ref global::MessagePack.MessagePackWriter writer, global::System.Collections.Generic.Dictionary<global::Demo.Lending.Genre, int>? value)

@@ -293,15 +293,15 @@ partial class Library
 
         internal static void WriteNullableDateTimeOffset(ref global::MessagePack.MessagePackWriter writer, global::System.DateTimeOffset? value)
         {
-            if (value is { } some)
-                global::ReplicatedState.Serialization.ScalarFormat.Write(ref writer, some);
+            if (value.HasValue)
+                global::ReplicatedState.Serialization.ScalarFormat.Write(ref writer, value.GetValueOrDefault());
             else
                 writer.WriteNil();
         }
 
         internal static global::System.DateTimeOffset? ReadNullableDateTimeOffset(ref global::MessagePack.MessagePackReader reader)
         {
-            return reader.TryReadNil() ? null : global::ReplicatedState.Serialization.ScalarFormat.ReadDateTimeOffset(ref reader);
+            return reader.TryReadNil() ? default(global::System.DateTimeOffset?) : global::ReplicatedState.Serialization.ScalarFormat.ReadDateTimeOffset(ref reader);
         }
     }
 }

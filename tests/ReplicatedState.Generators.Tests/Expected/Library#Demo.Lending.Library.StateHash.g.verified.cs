@@ -181,8 +181,8 @@ partial class Library
         internal static void AddNullableDateTimeOffset(global::ReplicatedState.Serialization.StateHasher hasher, global::System.DateTimeOffset? value)
         {
             hasher.Add(value.HasValue);
-            if (value is { } some)
-                hasher.Add(some);
+            if (value.HasValue)
+                hasher.Add(value.GetValueOrDefault());
         }
     }
 }

@@ -39,6 +39,7 @@ public sealed class MissingMembersTests
         """{"a": {"item": 1, "order": "y"}}""",
         "91 92 01 01")]
     [InlineData("record R(int A) { public List<string>? B { get; init; } = [\"b\", string.Empty]; }", """{"a": 1}""", "92 01 92 A162 A0")]
+    [InlineData("record R(int A) { public List<int>? B { get; init; } = [with(4), 2]; }", """{"a": 1}""", "92 01 91 02")]
     [InlineData("record R(int A) { public List<int>? B { get; init; } = new List<int>(); }", """{"a": 1}""", "92 01 90")]
     [InlineData("record R(int A) { public Uri? B { get; init; } = new(\"b\", UriKind.Relative); }", """{"a": 1}""", "92 01 92 02 A162")]
     [InlineData(

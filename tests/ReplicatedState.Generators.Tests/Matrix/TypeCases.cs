@@ -226,6 +226,31 @@ public static class TypeCases
             public readonly record struct Square(int Side) : IShape;
             public sealed record Group(IShape[] Parts, string Name) : IShape { public bool Equals(Group? other) => other is not null && Name == other.Name && Parts.SequenceEqual(other.Parts); public override int GetHashCode() => 0; }
             """),
+        new("NullableThatNullConvertsTo", "Name?[]", "[null, new Name(\"a\")]", """
+            public readonly record struct Name(string? Text) { public static implicit operator Name(string? text) => new(text); }
+            """),
+        new("DeclaredUnion", "Pet", "new Dog(\"Rex\")", """
+            public union Pet(Cat, Dog);
+            public readonly record struct Cat(int Lives);
+            public sealed record Dog(string Name);
+            """),
+        new(
+            "DeclaredUnionOfAnyTypes",
+            "Cell[]",
+            "[1, 2L, \"a\", new[] { -1 }, new[] { 1u }, new byte[] { 1 }, new sbyte[] { -1 }, (1, \"b\"), DayOfWeek.Friday, "
+            + "new Dictionary<int, string?> { [1] = null }, new Uri(\"https://example.org/\"), new string?[] { null }]",
+            "public union Cell(int, long, string, int[], uint[], byte[], sbyte[], (int Row, string Column), DayOfWeek, "
+            + "IReadOnlyDictionary<int, string?>, Uri, string?[]);"),
+        new("DeclaredUnionNullable", "Result<int>?[]", "[null, new Result<int>(1), new Result<int>(new Failure(\"no\"))]", """
+            public union Result<T>(T, Failure) where T : notnull;
+            public sealed record Failure(string Why);
+            """),
+        new("DeclaredUnionRecursive", "Tree", "new List<Tree> { new Leaf(1), new Leaf(new Circle(2)), new List<Tree>() }", """
+            public union Tree(Leaf, List<Tree>);
+            public union Leaf(int, Shape);
+            [Union(1, typeof(Circle))] public closed record Shape;
+            public sealed record Circle(int Radius) : Shape;
+            """),
         new(
             "ConstructorWithCode",
             "Account",

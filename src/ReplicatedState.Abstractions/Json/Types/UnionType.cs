@@ -5,7 +5,7 @@ using ReplicatedState.Serialization;
 namespace ReplicatedState.Json;
 
 /// <summary>
-/// An interface or abstract class with [Union]. JSON contains the object of the case, with the name of the case as an additional property:
+/// A union, or a type with [Union]. JSON contains the object of the case, with the name of the case as an additional property:
 /// <c>{"$type": "Circle", "radius": 2}</c>. If two cases have the same name, the number of the case is written instead. Input may always
 /// use the number.
 /// </summary>
