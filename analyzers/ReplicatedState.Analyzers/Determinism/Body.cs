@@ -129,8 +129,11 @@ internal sealed class Body
         {
             switch (operation)
             {
-                case IConversionOperation { OperatorMethod: null } conversion:
+                case IConversionOperation conversion when conversion.OperatorMethod is null || conversion.Conversion.IsUnion:
                     operation = conversion.Operand;
+                    break;
+                case IObjectCreationOperation { Type.IsUnion: true, Arguments.Length: 1 } union:
+                    operation = union.Arguments[0].Value;
                     break;
                 case IParenthesizedOperation parenthesized:
                     operation = parenthesized.Operand;

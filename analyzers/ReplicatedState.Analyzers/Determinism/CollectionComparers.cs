@@ -1,5 +1,4 @@
 using System.Collections.Generic;
-using System.Collections.Immutable;
 using System.Linq;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.Operations;
@@ -29,7 +28,7 @@ internal static class CollectionComparers
             case IObjectCreationOperation creation when KindOf(creation.Type) != CollectionComparer.None:
                 return OfArguments(creation.Arguments, creation.Type, body, depth);
             case ICollectionExpressionOperation expression when KindOf(expression.Type) != CollectionComparer.None:
-                return expression.Syntax.DescendantNodes().Any(static node => node.GetType().Name == "WithElementSyntax") ? null : Default;
+                return OfArguments(CollectionExpressions.Arguments(expression), expression.Type, body, depth);
             case IInvocationOperation call:
                 return OfCall(call, body, depth);
             case IMemberReferenceOperation { Member: { Name: "Empty", IsStatic: true } }:
@@ -93,7 +92,7 @@ internal static class CollectionComparers
             ? Of(call.Arguments.FirstOrDefault(argument => argument.Parameter?.Ordinal == parameter.Ordinal)?.Value, caller, depth + 1)
             : Of(returned.Value, returned.Body, depth + 1);
 
-    private static string? OfArguments(ImmutableArray<IArgumentOperation> arguments, ITypeSymbol? made, Body body, int depth) =>
+    private static string? OfArguments(IEnumerable<IArgumentOperation> arguments, ITypeSymbol? made, Body body, int depth) =>
         arguments.FirstOrDefault(static argument => IsComparer(argument.Parameter?.Type))
             is { ArgumentKind: not ArgumentKind.DefaultValue } given
             ? Named(given.Value, made, body, depth)

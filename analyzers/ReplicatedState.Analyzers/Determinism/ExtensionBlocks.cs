@@ -4,19 +4,17 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace ReplicatedState.Analyzers.Determinism;
 
-/// <summary>The blocks <c>extension(T receiver) { … }</c> of C# 14. The oldest supported compiler has no API for them.</summary>
+/// <summary>The blocks <c>extension(T receiver) { … }</c>.</summary>
 internal static class ExtensionBlocks
 {
-    private const TypeKind Extension = (TypeKind)14;
-
     /// <summary>Whether a symbol is a member of such a block, or its receiver. Calls pass the receiver as their instance.</summary>
-    public static bool Declare(ISymbol symbol) => symbol.ContainingSymbol is ITypeSymbol { TypeKind: Extension };
+    public static bool Declare(ISymbol symbol) => symbol.ContainingSymbol is INamedTypeSymbol { IsExtension: true };
 
     /// <summary>The member that <c>Extensions.Name(receiver)</c> runs. The compiler adds that static method at the same location.</summary>
     public static IMethodSymbol? MemberBehind(ISymbol symbol) =>
         symbol is IMethodSymbol { IsStatic: true, IsImplicitlyDeclared: true, ContainingType.IsStatic: true }
             && symbol.Locations.FirstOrDefault() is { IsInSource: true } location
-            ? symbol.ContainingType.GetTypeMembers().Where(static type => type.TypeKind == Extension)
+            ? symbol.ContainingType.GetTypeMembers().Where(static type => type.IsExtension)
                 .SelectMany(static block => block.GetMembers().OfType<IMethodSymbol>())
                 .FirstOrDefault(member => member.Locations.Contains(location))
             : null;

@@ -101,6 +101,7 @@ internal static class HashedValues
         IEnumerable<ITypeSymbol> parts = type switch
         {
             IArrayTypeSymbol array => [array.ElementType],
+            { IsUnion: true } => type.UnionCaseTypes,
             INamedTypeSymbol named when ObjectRoots.IsOfFramework(named) => named.TypeArguments,
             INamedTypeSymbol named => named.GetMembers()
                 .Where(static member => !member.IsStatic && !member.HasAttribute(KnownNames.MessagePackFormatter))

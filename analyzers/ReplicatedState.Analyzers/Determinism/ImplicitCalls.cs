@@ -45,6 +45,7 @@ internal static class ImplicitCalls
         IForEachLoopOperation { Syntax: CommonForEachStatementSyntax loop }
             when operation.SemanticModel.GetForEachStatementInfo(loop) is var calls =>
             [calls.GetEnumeratorMethod, calls.MoveNextMethod, calls.CurrentProperty?.GetMethod, calls.DisposeMethod],
+        ICollectionExpressionOperation collection => [collection.ConstructMethod],
         IWithOperation { Type: INamedTypeSymbol record } => record.InstanceConstructors.Where(IsCopyConstructor),
         IDeconstructionAssignmentOperation { Syntax: AssignmentExpressionSyntax assignment } =>
             [operation.SemanticModel.GetDeconstructionInfo(assignment).Method],

@@ -25,7 +25,8 @@ internal sealed class KeySearch(ILoopOperation loop, Body body, Func<IOperation,
     private bool SkipsOthers(IOperation step) =>
         step is IConditionalOperation guard
         && (guard.WhenTrue is IBlockOperation block ? block.Operations.LastOrDefault() : guard.WhenTrue)
-            is IBranchOperation { BranchKind: BranchKind.Continue }
+            is IBranchOperation { BranchKind: BranchKind.Continue } skip
+        && !Jumps.Leaves(skip, loop)
         && Matches(guard.Condition, isTrue: false);
 
     /// <summary>Whether the key has matched if a condition has this value.</summary>

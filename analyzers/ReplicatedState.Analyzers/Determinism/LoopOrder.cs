@@ -103,7 +103,7 @@ internal sealed class LoopOrder
                     _reason = "the loop returns the first element that fits";
                 break;
             case IReturnOperation when IsOf(operation, loop):
-            case IBranchOperation { BranchKind: BranchKind.Break } branch when branch.Target is { } && IsExit(branch, loop):
+            case IBranchOperation jump when Jumps.Leaves(jump, loop):
                 _stopsEarly = true;
                 break;
             case IThrowOperation { Exception: { } thrown } when IsOf(operation, loop):
@@ -268,7 +268,4 @@ internal sealed class LoopOrder
 
         return true;
     }
-
-    private static bool IsExit(IBranchOperation branch, ILoopOperation loop) =>
-        SymbolEqualityComparer.Default.Equals(branch.Target, loop.ExitLabel);
 }

@@ -84,8 +84,9 @@ internal static class SharedParts
             case IConditionalOperation or ICoalesceOperation or ISwitchExpressionOperation:
                 return ReplacedComparer.Branches(sequence).SelectMany(branch => ElementsOf(branch, body, depth + 1));
             case ICollectionExpressionOperation collection:
-                return collection.Elements.SelectMany(element =>
-                    element is ISpreadOperation spread ? ElementsOf(spread.Operand, body, depth + 1) : Of(element, body, depth + 1));
+                return CollectionExpressions.Copied(collection).SelectMany(copied => ElementsOf(copied, body, depth + 1))
+                    .Concat(collection.Elements.Where(static element => element is not ISpreadOperation)
+                        .SelectMany(element => Of(element, body, depth + 1)));
             case IArrayCreationOperation array:
                 return (array.Initializer?.ElementValues ?? []).SelectMany(element => Of(element, body, depth + 1));
             case IObjectCreationOperation creation:

@@ -122,6 +122,8 @@ internal sealed class SharedUses
             return SharingMatters(array.ElementType, seen);
         if (type is not INamedTypeSymbol named || type.TypeKind is TypeKind.Enum or TypeKind.Delegate)
             return false;
+        if (type.IsUnion)
+            return type.UnionCaseTypes.Any(held => SharingMatters(held, seen));
         if (ObjectRoots.IsOfFramework(type))
             return named.TypeArguments.Any(argument => SharingMatters(argument, seen));
         return AreCompared(named)

@@ -1,7 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
 using Microsoft.CodeAnalysis;
-using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Microsoft.CodeAnalysis.Operations;
 using ReplicatedState.Generators.Parsing;
@@ -19,7 +18,7 @@ internal static class SortOrders
                 InspectKey(KeyOf(creation.Type), creation.Syntax, null, facts);
                 break;
             case ICollectionExpressionOperation collection when KeyOf(collection.Type) is { } key
-                && !collection.Syntax.DescendantNodes().Any(static node => node.Kind().ToString() == "WithElement"):
+                && !HasComparer(CollectionExpressions.Arguments(collection)):
                 InspectKey(key, collection.Syntax, collection.Type!.ToShortName(), facts);
                 break;
             case IInvocationOperation call when KeyOf(call.TargetMethod) is { } key && !HasComparer(call.Arguments):
@@ -79,7 +78,7 @@ internal static class SortOrders
         {
             ("System.Linq.Enumerable", "OrderBy" or "OrderByDescending" or "ThenBy" or "ThenByDescending" or "MinBy" or "MaxBy") =>
                 method.TypeArguments.ElementAtOrDefault(1),
-            ("System.Linq.Enumerable", "Min" or "Max") => method.ReturnType,
+            ("System.Linq.Enumerable" or "System.MemoryExtensions", "Min" or "Max") => method.ReturnType,
             ("System.Collections.Generic.List`1" or "System.Collections.Immutable.ImmutableArray`1"
                 or "System.Collections.Immutable.ImmutableList`1", "Sort" or "BinarySearch") => method.ContainingType!.TypeArguments[0],
             ("System.Collections.Immutable.ImmutableSortedDictionary" or "System.Collections.Immutable.ImmutableSortedSet", _)

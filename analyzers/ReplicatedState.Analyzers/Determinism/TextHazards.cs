@@ -68,7 +68,8 @@ internal static class TextHazards
         return type?.SpecialType is SpecialType.System_Double or SpecialType.System_Single or SpecialType.System_Decimal
             or SpecialType.System_DateTime
             || (type as INamedTypeSymbol)?.ToMetadataName() is "System.DateTimeOffset" or "System.DateOnly" or "System.TimeOnly"
-                or "System.Half";
+                or "System.Half" or "System.Numerics.BFloat16" or "System.Numerics.Decimal32" or "System.Numerics.Decimal64"
+                or "System.Numerics.Decimal128";
     }
 
     private static bool IsDate(ITypeSymbol? type) =>

@@ -31,11 +31,8 @@ internal static class UnorderedEnumeration
             case IInvocationOperation call:
                 InspectCall(call, body, facts);
                 break;
-            case IObjectCreationOperation:
+            case IObjectCreationOperation or ICollectionExpressionOperation:
                 InspectCopy(operation, body, facts);
-                break;
-            case ISpreadOperation { Parent: ICollectionExpressionOperation collection }:
-                InspectCopy(collection, body, facts);
                 break;
             case IPropertyReferenceOperation property:
                 UnorderedAccess.Inspect(property, property.Instance, property.Arguments.FirstOrDefault()?.Value, body, facts);

@@ -22,16 +22,16 @@ internal static class UnorderedSources
     private static readonly HashSet<string> OrderPreserving = new(StringComparer.Ordinal)
     {
         "Append", "AsEnumerable", "Cast", "Chunk", "Concat", "CountBy", "DefaultIfEmpty", "Distinct", "DistinctBy", "Except", "ExceptBy",
-        "GroupBy", "GroupJoin", "Index", "Intersect", "IntersectBy", "Join", "LeftJoin", "OfType", "Prepend", "Reverse", "RightJoin",
-        "Select", "SelectMany", "ToArray", "ToList", "ToLookup", "Union", "UnionBy", "Where",
+        "FullJoin", "GroupBy", "GroupJoin", "Index", "Intersect", "IntersectBy", "Join", "LeftJoin", "OfType", "Prepend", "Reverse",
+        "RightJoin", "Select", "SelectMany", "ToArray", "ToList", "ToLookup", "Union", "UnionBy", "Where",
     };
 
     /// <summary>Whether the order of a sequence comes from a hash table.</summary>
     public static bool IsUnordered(IOperation? operation, Body body, int depth = 0)
     {
         operation = Body.Unwrap(operation);
-        if (operation is null or ICollectionExpressionOperation { Elements.IsEmpty: true }
-            or IMemberReferenceOperation { Member: { Name: "Empty", IsStatic: true } }
+        if (operation is null or IMemberReferenceOperation { Member: { Name: "Empty", IsStatic: true } }
+            || operation is ICollectionExpressionOperation { Elements.IsEmpty: true } empty && !CollectionExpressions.Copied(empty).Any()
             || depth > 16)
             return false;
         if (operation is IParameterReferenceOperation { Parameter: { } parameter }
@@ -63,7 +63,7 @@ internal static class UnorderedSources
             IObjectCreationOperation { Arguments.Length: 1 } copy when IsOrderedCopy(copy.Type) =>
                 IsUnordered(copy.Arguments[0].Value, body, depth + 1),
             ICollectionExpressionOperation collection when !IsSorted(collection.Type) =>
-                collection.Elements.OfType<ISpreadOperation>().Any(spread => IsUnordered(spread.Operand, body, depth + 1)),
+                CollectionExpressions.Copied(collection).Any(copied => IsUnordered(copied, body, depth + 1)),
             _ => false,
         };
 
@@ -116,7 +116,7 @@ internal static class UnorderedSources
             case IObjectCreationOperation creation:
                 return creation.Arguments.Any(argument => argument.Parameter?.Ordinal == 0 && IsUnordered(argument.Value, body, depth + 1));
             case ICollectionExpressionOperation collection:
-                return collection.Elements.OfType<ISpreadOperation>().Any(spread => IsUnordered(spread.Operand, body, depth + 1));
+                return CollectionExpressions.Copied(collection).Any(copied => IsUnordered(copied, body, depth + 1));
             case IPropertyReferenceOperation { Property.Name: "Keys" or "Values", Instance: { } table } when IsHashTable(table.Type):
                 return IsUnordered(table, body, depth + 1);
             case IInvocationOperation call when IsLinq(call.TargetMethod):
@@ -154,14 +154,15 @@ internal static class UnorderedSources
         _ => false,
     };
 
-    public static bool IsLinq(IMethodSymbol method) =>
-        method.ContainingType?.ToMetadataName() is "System.Linq.Enumerable" or "System.Linq.ImmutableArrayExtensions";
+    /// <summary>On an array, <c>Min</c> and <c>Max</c> are the methods for spans.</summary>
+    public static bool IsLinq(IMethodSymbol method) => (method.ContainingType?.ToMetadataName(), method.Name)
+        is ("System.Linq.Enumerable" or "System.Linq.ImmutableArrayExtensions", _) or ("System.MemoryExtensions", "Min" or "Max");
 
     /// <summary>
     /// The sequences whose order affects the result of a LINQ method. If the method combines or compares two, both are included.
     /// </summary>
     public static IEnumerable<IOperation?> Sequences(IInvocationOperation call) =>
-        call.TargetMethod.Name is "Concat" or "SequenceEqual" or "Union" or "UnionBy" or "Zip"
+        call.TargetMethod.Name is "Concat" or "FullJoin" or "SequenceEqual" or "Union" or "UnionBy" or "Zip"
             ? call.Arguments
                 .Where(static argument => argument.Parameter?.Type.Name is "IEnumerable" or "ImmutableArray")
                 .Select(static IOperation? (argument) => argument.Value)

@@ -30,6 +30,7 @@ public sealed class CompareOrdinallyFix : SyntaxFix
                 creation.WithArgumentList(With(creation.ArgumentList ?? SyntaxFactory.ArgumentList(), Comparer)),
             ImplicitObjectCreationExpressionSyntax creation => creation.WithArgumentList(With(creation.ArgumentList, Comparer)),
             CollectionExpressionSyntax { Elements.Count: 0 } => SyntaxFactory.ParseExpression($"new({Comparer})"),
+            CollectionExpressionSyntax collection => CollectionArguments.Change(collection, static list => With(list, Comparer)),
             MemberAccessExpressionSyntax { Expression: var type, Name.Identifier.ValueText: var name }
                 when type.ToString().EndsWith("StringComparer", System.StringComparison.Ordinal)
                     || type.ToString().EndsWith("StringComparison", System.StringComparison.Ordinal) =>

@@ -45,6 +45,7 @@ public sealed class PassComparerFix : SyntaxFix
             CollectionExpressionSyntax { Elements: { Count: 1 } elements }
                 when Mutable.Contains(type.Name) && elements[0] is SpreadElementSyntax spread =>
                 SyntaxFactory.ParseExpression($"new({spread.Expression}, {comparer})"),
+            CollectionExpressionSyntax collection => CollectionArguments.Change(collection, list => With(list, comparer, finding.Model)),
             IdentifierNameSyntax name when Mutable.Contains(type.Name) && IsLastUse(name, finding.Model) =>
                 SyntaxFactory.ParseExpression($"new({name}, {comparer})"),
             _ => null,

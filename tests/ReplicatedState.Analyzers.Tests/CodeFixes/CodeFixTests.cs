@@ -60,6 +60,15 @@ public sealed class CodeFixTests
     [InlineData(
         "[Command] public int Do(string a) => string.Compare(a, a, StringComparison.CurrentCultureIgnoreCase);",
         "[Command] public int Do(string a) => string.Compare(a, a, StringComparison.OrdinalIgnoreCase);")]
+    [InlineData(
+        "[Command] public string? Do(string[] a) => a.Max();",
+        "[Command] public string? Do(string[] a) => a.Max(StringComparer.Ordinal);")]
+    [InlineData(
+        "[Command] public void Do(string a) { SortedSet<string> s = [a]; }",
+        "[Command] public void Do(string a) { SortedSet<string> s = [with(StringComparer.Ordinal), a]; }")]
+    [InlineData(
+        "[Command] public void Do(string a) { SortedSet<string> s = [\n    // first\n    a,\n]; }",
+        "[Command] public void Do(string a) { SortedSet<string> s = [\n    with(StringComparer.Ordinal),\n    // first\n    a,\n]; }")]
     public Task Text_is_compared_ordinally(string before, string after) => FixesAsync(new CompareOrdinallyFix(), before, after);
 
     [Theory]

@@ -14,6 +14,9 @@ public sealed class PassComparerFixTests
     [InlineData("_stock = []", "_stock = new(_stock.Comparer)")]
     [InlineData("_stock = stock", "_stock = new(stock, _stock.Comparer)")]
     [InlineData("_names = [.. _names]", "_names = new(_names, _names.Comparer)")]
+    [InlineData("_names = [1, .. _names]", "_names = [with(_names.Comparer), 1, .. _names]")]
+    [InlineData("_names = [with(8), 1]", "_names = [with(8, _names.Comparer), 1]")]
+    [InlineData("_names = [with(new Modulo(7))]", "_names = [with(_names.Comparer)]")]
     [InlineData("_names = _names.ToHashSet(new Modulo(7))", "_names = _names.ToHashSet(_names.Comparer)")]
     [InlineData("_tree = _stock.Keys.ToImmutableHashSet()", "_tree = _stock.Keys.ToImmutableHashSet(_tree.KeyComparer)")]
     public async Task A_collection_gets_the_comparer_of_the_one_that_it_replaces(string before, string after)
