@@ -57,7 +57,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     {
         string[] folders = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator);
         foreach (string program in programs)
-            Skip.IfNot(folders.Any(folder => File.Exists(Path.Combine(folder, program))), $"!!! {program} isn't installed.");
+            Assert.SkipUnless(folders.Any(folder => File.Exists(Path.Combine(folder, program))), $"!!! {program} isn't installed.");
     }
 
     private void Remember(string? line)

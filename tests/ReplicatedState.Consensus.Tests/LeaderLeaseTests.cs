@@ -1,6 +1,5 @@
 using ReplicatedState.Consensus.Tests.Harness;
 using ReplicatedState.Consensus.Tests.Traps;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Consensus.Tests;
 

@@ -14,7 +14,7 @@ namespace ReplicatedState.Histories;
 /// </remarks>
 internal static class Program
 {
-    private static int Main(string[] args) => Run(args, Console.Out, Console.Error);
+    private static int Main(string[] args) => TestRunner.IsCalled(args) ? TestRunner.Run(args) : Run(args, Console.Out, Console.Error);
 
     /// <summary>Runs the program and returns its exit code.</summary>
     internal static int Run(string[] args, TextWriter output, TextWriter error)

@@ -12,6 +12,8 @@ internal static class Program
 
     private static int Main(string[] args)
     {
+        if (TestRunner.IsCalled(args))
+            return TestRunner.Run(args);
         CommandLine command = CommandLine.Parse(args);
         if (command.AllMutants)
             return BugTable.Print(command);

@@ -10,6 +10,8 @@ internal static class Program
 {
     private static int Main(string[] files)
     {
+        if (TestRunner.IsCalled(files))
+            return TestRunner.Run(files);
         if (files.Length == 0)
         {
             Console.Error.WriteLine("Which scenario files? Usage: ReplicatedState.Scenarios FILE… | --print FILE");

@@ -15,6 +15,8 @@ internal static class Program
 
     private static int Main(string[] args)
     {
+        if (TestRunner.IsCalled(args))
+            return TestRunner.Run(args);
         CommandLine command;
         try
         {

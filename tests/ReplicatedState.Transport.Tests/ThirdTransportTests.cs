@@ -17,7 +17,7 @@ public sealed class ThirdTransportTests : IAsyncLifetime, IStreamGuard
     private Status? _refusal;
     private Action? _revoke;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         ScriptedNode node = ScriptedNode.Echo();
         TransportUpgrade third =
@@ -28,7 +28,7 @@ public sealed class ThirdTransportTests : IAsyncLifetime, IStreamGuard
         _offering = usual with { Connections = usual.Connections with { Upgrades = [.. usual.Connections.Upgrades, third] } };
     }
 
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _host.DisposeAsync();
 
     [Theory]
     [InlineData(true, "channels")]

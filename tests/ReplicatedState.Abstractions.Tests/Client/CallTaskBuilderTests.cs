@@ -7,12 +7,12 @@ public sealed class CallTaskBuilderTests
     private readonly AsyncLocal<int> _local = new();
     private readonly Gate _gate = new();
 
-    [SkippableFact]
+    [Fact]
     public async Task A_thousand_waiting_calls_allocate_nothing_and_get_their_own_results()
     {
         Type state = new Func<int, ValueTask<int>>(DivideAsync).Method
             .GetCustomAttributes(inherit: false).OfType<AsyncStateMachineAttribute>().Single().StateMachineType;
-        Skip.IfNot(state.IsValueType, "In a debug build, the compiler allocates the state of every asynchronous method.");
+        Assert.SkipUnless(state.IsValueType, "In a debug build, the compiler allocates the state of every asynchronous method.");
         var calls = new ValueTask<int>[1000];
         long allocated = 0;
         for (int round = 0; round < 3; round++)

@@ -17,7 +17,7 @@ public sealed class FeatureListTests : IAsyncLifetime
     private readonly List<ChildProcess> _nodes = [];
     private static readonly HttpClient Http = new();
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         for (int node = 0; node < 3; node++)
             Start(node, members: 3);
@@ -25,14 +25,14 @@ public sealed class FeatureListTests : IAsyncLifetime
             await ReadyAsync(node);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (ChildProcess node in _nodes)
             await node.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_troubleshooting_commands_print_the_fields_and_series_that_the_page_shows()
     {
         ChildProcess.Require("bash", "curl");

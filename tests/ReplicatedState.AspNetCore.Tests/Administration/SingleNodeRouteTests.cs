@@ -11,7 +11,7 @@ public sealed class SingleNodeRouteTests : IAsyncLifetime
 {
     private ShopNode _node = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _node = await ShopNode.StartAsync();
         await _node.ApplyAsync("""{"type": "Receive", "payload": {"article": "ink", "count": 5}}""");
@@ -24,7 +24,7 @@ public sealed class SingleNodeRouteTests : IAsyncLifetime
         }
     }
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
     public async Task The_cluster_is_described_with_the_members_of_the_contract()

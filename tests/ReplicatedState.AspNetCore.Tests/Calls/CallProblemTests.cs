@@ -64,10 +64,10 @@ public sealed class CallProblemTests
         string[] rows = [.. File.ReadLines(Path.Combine(directory, "docs", "http.md"))
             .Where(static line => line.StartsWith("| ", StringComparison.Ordinal))];
 
-        foreach (object[] row in Statuses)
+        foreach ((ConsensusException error, int status) in Statuses.Select(static row => row.Data))
             Assert.Single(rows, line =>
-                line.StartsWith($"| {row[1]} | ", StringComparison.Ordinal)
-                && line.Contains($"`{((ConsensusException)row[0]).Code}`", StringComparison.Ordinal));
+                line.StartsWith($"| {status} | ", StringComparison.Ordinal)
+                && line.Contains($"`{error.Code}`", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -11,9 +11,9 @@ public sealed class CallTests : IAsyncLifetime
 {
     private ShopNode _node = null!;
 
-    public async Task InitializeAsync() => _node = await ShopNode.StartAsync();
+    public async ValueTask InitializeAsync() => _node = await ShopNode.StartAsync();
 
-    public async Task DisposeAsync() => await _node.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _node.DisposeAsync();
 
     [Fact]
     public async Task A_command_returns_its_result_and_its_log_index()

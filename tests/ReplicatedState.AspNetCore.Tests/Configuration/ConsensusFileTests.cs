@@ -181,10 +181,10 @@ public sealed class ConsensusFileTests : IDisposable
         Assert.Equal((4, null), (reloads, provider.Trouble));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_file_that_hangs_blocks_only_one_look()
     {
-        Skip.If(OperatingSystem.IsWindows(), "A named pipe stands in for the hanging mount.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "A named pipe stands in for the hanging mount.");
         Write("node.yaml", "consensus: { cluster_id: one }");
         (ConsensusFileProvider provider, _) = Provided("node.yaml", optional: false);
         string path = Path.Combine(_root, "node.yaml");
@@ -204,10 +204,10 @@ public sealed class ConsensusFileTests : IDisposable
         await first;
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_file_that_becomes_a_pipe_is_reported()
     {
-        Skip.If(!OperatingSystem.IsLinux(), "Only Linux opens both ends of a named pipe at once.");
+        Assert.SkipWhen(!OperatingSystem.IsLinux(), "Only Linux opens both ends of a named pipe at once.");
         Write("node.yaml", "consensus: { cluster_id: one }");
         (ConsensusFileProvider provider, _) = Provided("node.yaml", optional: false);
         string path = Path.Combine(_root, "node.yaml");

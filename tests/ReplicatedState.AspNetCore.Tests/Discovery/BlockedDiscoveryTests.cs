@@ -9,7 +9,7 @@ public sealed class BlockedDiscoveryTests : IDisposable
 
     public void Dispose() => _mount.Set();
 
-    [SkippableFact]
+    [Fact]
     public async Task A_blocked_look_up_is_reported_and_works_again_when_it_returns()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));
@@ -21,7 +21,7 @@ public sealed class BlockedDiscoveryTests : IDisposable
         await trio.LogsAsync("the look-up works again");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_blocked_registration_holds_up_neither_the_look_up_nor_the_stop()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));

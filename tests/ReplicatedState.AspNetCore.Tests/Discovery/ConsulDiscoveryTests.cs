@@ -5,7 +5,7 @@ namespace ReplicatedState.AspNetCore.Tests.Discovery;
 
 public sealed class ConsulDiscoveryTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_registers_again_with_an_agent_that_lost_it_and_deregisters()
     {
         await using var consul = new FakeConsul();
@@ -21,7 +21,7 @@ public sealed class ConsulDiscoveryTests
         await trio.HoldsAsync("no service", () => consul.Services == 0);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Nodes_with_peers_form_their_cluster_although_Consul_refuses_them()
     {
         await using var consul = new FakeConsul();

@@ -7,7 +7,7 @@ namespace ReplicatedState.AspNetCore.Tests.Discovery;
 
 public sealed class CustomDiscoveryTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_by_a_provider_of_one_method_that_first_throws_cancels_and_hangs()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("timeout", "500ms"));
@@ -20,7 +20,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("'no address', which is no host:port");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_failure_that_alternates_between_servers_is_logged_once_for_each()
     {
         await using var trio = new DiscoveredTrio("custom", "");
@@ -32,7 +32,7 @@ public sealed class CustomDiscoveryTests
         Assert.Equal(2, trio.Nodes[0].Log.Messages.Count(static line => line.Contains("the look-up failed", StringComparison.Ordinal)));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_provider_is_polled_if_its_watch_fails_or_is_turned_off(bool watches)
@@ -45,7 +45,7 @@ public sealed class CustomDiscoveryTests
         Assert.Equal(watches, provider.WasWatched);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_waiting_node_names_the_source_the_ignored_entries_and_its_failed_registration()
     {
         await using var trio = new DiscoveredTrio("custom", "");
@@ -59,7 +59,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("'http://a:1', which is no host:port");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_provider_that_the_configuration_does_not_choose_is_reported()
     {
         await using var trio = new DiscoveredTrio("static", "", ("expected_nodes", "0"));
@@ -69,7 +69,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("The discovery provider Mistyped isn't used, because discovery.type is 'static'");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_provider_that_is_a_record_is_named_without_its_members()
     {
         await using var trio = new DiscoveredTrio("custom", "");
@@ -80,7 +80,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("discovery found no address in Registry; waiting");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_provider_whose_text_throws_is_named_by_its_type()
     {
         await using var trio = new DiscoveredTrio("custom", "");
@@ -90,7 +90,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("lists [] in Nameless.");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Registration_and_look_up_go_on_after_the_report_of_a_failure_ran_out_of_memory()
     {
         await using var trio = new DiscoveredTrio("custom", "");
@@ -101,7 +101,7 @@ public sealed class CustomDiscoveryTests
         await trio.LogsAsync("the look-up works again");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Discovery_runs_while_an_earlier_service_waits_for_a_command_at_its_start()
     {
         await using var trio = new DiscoveredTrio("custom", "", ("expected_nodes", "1"));
@@ -113,7 +113,7 @@ public sealed class CustomDiscoveryTests
         Assert.Equal(7, await trio.Nodes[0].Stock.LastAsync());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_node_whose_application_fails_to_start_deregisters()
     {
         await using var trio = new DiscoveredTrio("custom", "");

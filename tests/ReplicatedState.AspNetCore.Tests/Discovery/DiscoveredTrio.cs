@@ -16,7 +16,7 @@ internal sealed class DiscoveredTrio : IAsyncDisposable
     /// <param name="keys">Further keys of the section <c>discovery</c>.</param>
     public DiscoveredTrio(string type, string endpoints, params (string Key, string Value)[] keys)
     {
-        Skip.If(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
         Nodes = [new("n1"), new("n2"), new("n3")];
         Set("peers", "");
         Set("bind_port", $"{Port}");

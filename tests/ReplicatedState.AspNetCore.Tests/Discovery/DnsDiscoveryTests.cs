@@ -15,7 +15,7 @@ public sealed class DnsDiscoveryTests
 
     private string Server => $"127.0.0.1:{_port}";
 
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_by_A_and_AAAA_records_and_finds_itself_after_every_address_has_changed()
     {
         bool hasIPv6 = NetworkInterface.GetAllNetworkInterfaces()
@@ -34,7 +34,7 @@ public sealed class DnsDiscoveryTests
             await trio.AssertOneClusterAsync(before: 1);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_by_SRV_records_with_a_port_for_each_node()
     {
         await using var trio = new DiscoveredTrio("dns", Server, ("service_name", Service));
@@ -52,7 +52,7 @@ public sealed class DnsDiscoveryTests
         await Assert.ThrowsAsync<IOException>(() => FindAsync("refused.invalid"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Queries_that_are_refused_or_ignored_hide_no_other_address()
     {
         using var silent = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
@@ -74,7 +74,7 @@ public sealed class DnsDiscoveryTests
     private ChildProcess Serve(IEnumerable<string> records)
     {
         const string Program = "/usr/sbin/dnsmasq";
-        Skip.IfNot(File.Exists(Program), "!!! dnsmasq isn't installed.");
+        Assert.SkipUnless(File.Exists(Program), "!!! dnsmasq isn't installed.");
         return new ChildProcess(Program, Path.GetTempPath(), [
             "--no-daemon", "--conf-file=/dev/null", "--no-resolv", "--no-hosts", "--local=/test/",
             "--bind-interfaces", "--listen-address=127.0.0.1", $"--port={_port}", .. records]);

@@ -12,7 +12,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
     private readonly string _data = Directory.CreateTempSubdirectory("etcd-").FullName;
     private readonly DiscoverySection _options = new() { Type = "etcd", Endpoints = { $"127.0.0.1:{Ports.Take()}" } };
 
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_past_a_dead_endpoint_deregisters_and_restarts_while_etcd_is_down()
     {
         await using var trio = new DiscoveredTrio("etcd", $"127.0.0.1:{Ports.Take()}, {_options.Endpoints[0]}", ("ttl", "1h"));
@@ -34,7 +34,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
             (await trio.Nodes[0].GetAsync("health/ready")).Text.Contains("; discovery fails: ", StringComparison.Ordinal));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_expired_lease_is_replaced_and_an_old_process_does_not_deregister_its_successor()
     {
         using var authority = new TestAuthority();
@@ -61,7 +61,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
         Assert.Equal(["old:1"], await successor.FindAsync(default));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_call_without_TLS_or_without_a_certificate_names_the_missing_key()
     {
         using var authority = new TestAuthority();
@@ -74,7 +74,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
         Assert.Matches("discovery.cert_file", (await Assert.ThrowsAsync<HttpRequestException>(() => anonymous.FindAsync(default))).Message);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Nodes_of_one_name_do_not_hide_each_other_and_may_have_credentials_that_etcd_does_not_ask_for()
     {
         await using ChildProcess etcd = await ServeAsync();
@@ -85,7 +85,7 @@ public sealed class EtcdDiscoveryTests : IDisposable
         Assert.Equal(["a:1", "b:1"], await stranger.FindAsync(default));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_user_signs_in_and_does_so_again_when_the_token_has_become_invalid()
     {
         await using ChildProcess etcd = await ServeAsync("--bcrypt-cost=4");

@@ -6,7 +6,7 @@ namespace ReplicatedState.AspNetCore.Tests.Discovery;
 
 public sealed class KubernetesDiscoveryTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_of_unready_pods_forms_with_mutual_TLS_when_the_last_one_is_listed()
     {
         await using var api = new FakeKubernetes();
@@ -82,7 +82,7 @@ public sealed class KubernetesDiscoveryTests
         Assert.Matches("answers 401", (await Assert.ThrowsAsync<HttpRequestException>(() => provider.FindAsync(default))).Message);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Kubectl_lists_and_watches_the_same_slices()
     {
         ChildProcess.Require("kubectl");

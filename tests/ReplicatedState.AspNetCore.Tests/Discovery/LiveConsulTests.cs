@@ -16,7 +16,7 @@ public sealed class LiveConsulTests : IDisposable
 
     private DiscoverySection Options => new() { Endpoints = { $"127.0.0.1:{_port}" }, TokenFile = TokenFile };
 
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_forms_with_the_documented_rights_and_deregisters()
     {
         await using ChildProcess consul = Start();
@@ -30,7 +30,7 @@ public sealed class LiveConsulTests : IDisposable
         await ListsAsync(0, consul);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_node_leaves_the_catalog_after_the_token_of_its_first_registration_was_deleted()
     {
         await using ChildProcess consul = Start();
@@ -47,7 +47,7 @@ public sealed class LiveConsulTests : IDisposable
         await ListsAsync(0, consul);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_failing_check_of_the_computer_hides_no_node_and_one_of_the_node_does()
     {
         await using ChildProcess consul = Start();

@@ -14,7 +14,7 @@ public sealed class LiveKubernetesTests : IDisposable
     private readonly TestAuthority _authority = new();
     private readonly int _port = Ports.Take();
 
-    [SkippableFact]
+    [Fact]
     public async Task The_server_accepts_the_manifest_and_the_documented_role_lets_a_pod_list_and_watch()
     {
         ChildProcess.Require("etcd", "kube-apiserver", "kubectl");

@@ -15,14 +15,14 @@ public sealed class ClientAllocationTests
     /// <summary>Few enough that the journal's index and the log's cache, which grow in steps, don't grow in every window.</summary>
     private const int CallsPerWindow = 32;
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(null, true)]
     [InlineData("127.0.0.1", true)]
     [InlineData("127.0.0.1", false)]
     [InlineData("localhost", false)] // not the address for peers, so the gateway takes the calls
     public async Task A_call_of_the_typed_client_leaves_no_garbage_in_client_or_node(string? dialled, bool isCommand)
     {
-        Skip.If(
+        Assert.SkipWhen(
             typeof(ReplicatedStateClient).Assembly.GetCustomAttribute<DebuggableAttribute>() is { IsJITOptimizerDisabled: true },
             "In a debug build, the compiler allocates the state of every asynchronous method.");
         await using ShopNode node = await ShopNode.StartAsync(

@@ -14,14 +14,14 @@ public sealed class DeferredConfirmationTests : IAsyncLifetime
     private ShopNode _host = null!;
     private GroupReplica _replica = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _host = await ShopNode.StartAsync(static builder => builder.AddStateMachine<Gauge>(), static _ => { });
         await _host.Services.GetRequiredService<IGaugeClient>().SetAsync(7);
         _replica = _host.Services.GetRequiredService<ReplicatedNode>().RunningParts.Groups.Find("gauge")!;
     }
 
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _host.DisposeAsync();
 
     [Theory]
     [InlineData(DeferredConfirmation.BacklogMax, true)]

@@ -16,7 +16,7 @@ public sealed class OwnQueryTests : IAsyncLifetime
     private ReplicatedNode _node = null!;
     private IDividerClient _divider = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _host = await ShopNode.StartAsync(static builder => builder.AddStateMachine<Divider>(), static _ => { });
         (_node, _divider) = (_host.Services.GetRequiredService<ReplicatedNode>(), _host.Services.GetRequiredService<IDividerClient>());
@@ -24,7 +24,7 @@ public sealed class OwnQueryTests : IAsyncLifetime
         await Eventually.HoldsAsync("the node to serve", () => Task.FromResult(_node.Serves("divider")), static () => "");
     }
 
-    public async Task DisposeAsync() => await _host.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _host.DisposeAsync();
 
     [Fact]
     public async Task A_query_ends_at_once_and_allocates_nothing()

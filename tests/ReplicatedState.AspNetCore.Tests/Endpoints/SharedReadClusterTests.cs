@@ -15,13 +15,13 @@ public sealed class SharedReadClusterTests : IAsyncLifetime
 
     private string[] Followers => [.. ShopCluster.Founders.Except([_leader])];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _cluster = await ShopCluster.FormAsync(machines: static builder => builder.AddStateMachine<Gauge>());
         _leader = await _cluster.LeaderAsync();
     }
 
-    public async Task DisposeAsync() => await _cluster.DisposeAsync();
+    public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Fact]
     public async Task Queries_on_a_follower_see_every_write_that_was_acknowledged_before()

@@ -27,7 +27,7 @@ public sealed class SharedReadTests : IAsyncLifetime
 
     private long Counted => Replica.Parts.Completions.Statistics.Total;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _host = await ShopNode.StartAsync(static builder => builder.AddStateMachine<Gauge>(), static _ => { });
         (_node, _gauge) = (_host.Services.GetRequiredService<ReplicatedNode>(), _host.Services.GetRequiredService<IGaugeClient>());
@@ -36,7 +36,7 @@ public sealed class SharedReadTests : IAsyncLifetime
         _reader = new GaugeReader(_node, _gauge, _clock, (_, barrier) => _barriers.Enqueue(barrier));
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         CultureInfo.DefaultThreadCurrentCulture = _culture;
         await _host.DisposeAsync();

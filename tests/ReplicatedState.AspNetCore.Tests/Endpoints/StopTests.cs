@@ -63,10 +63,10 @@ public sealed class StopTests
         await alone.StopAsync(onlyDisposes: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_signal_drains_a_node_while_an_earlier_service_starts()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux has the signal.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has the signal.");
         var start = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using ObservedNode node = Patient(services => services.AddSingleton<IHostedService>(new WarmUp(start.Task, false)));
         node.Keys["advanced.drain_on_signal"] = "true";

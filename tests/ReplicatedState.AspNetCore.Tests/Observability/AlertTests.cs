@@ -20,7 +20,7 @@ public sealed class AlertTests : IAsyncLifetime
 
     private ObservedNode N3 => _trio.Nodes[2];
 
-    [SkippableFact]
+    [Fact]
     public async Task Every_alert_fires_for_its_cause_and_ends_by_its_runbook_entry()
     {
         ChildProcess.Require("prometheus", "bash", "curl");
@@ -47,16 +47,16 @@ public sealed class AlertTests : IAsyncLifetime
             _fired.Order());
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_rules_pass_their_tests_with_their_real_times()
     {
         ChildProcess.Require("promtool", "bash");
         Assert.Contains("SUCCESS", await ChildProcess.ShellAsync("promtool test rules samples/Monitoring/alerts.test.yml"));
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await (_prometheus?.DisposeAsync() ?? default);
         await _trio.DisposeAsync();

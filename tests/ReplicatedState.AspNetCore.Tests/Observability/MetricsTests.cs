@@ -63,7 +63,7 @@ public sealed class MetricsTests
         Assert.Single(node.Log.Messages, static line => line.Contains("A listener for measurements threw"));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Promtool_accepts_the_metrics_of_all_nodes_whatever_the_machine_is_called()
     {
         ChildProcess.Require("promtool", "bash", "curl");

@@ -174,10 +174,10 @@ public sealed class CertificateFileTests : IDisposable
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_renewal_is_noticed_through_a_relative_link_in_a_linked_directory()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Links need a privilege.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links need a privilege.");
         string root = Path.GetDirectoryName(_authority.Issue("node.pem", ["n1"]))!;
         File.CreateSymbolicLink(Path.Combine(Directory.CreateDirectory(Path.Combine(root, "live/x")).FullName, "cert"), "../../node.pem");
         Directory.CreateSymbolicLink(Path.Combine(root, "tls"), "live/x");

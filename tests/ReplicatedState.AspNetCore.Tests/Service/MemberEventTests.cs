@@ -20,7 +20,7 @@ public sealed class MemberEventTests : IAsyncLifetime
     private NodeStatus _status = null!;
     private ClusterEvents _events = null!;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         await using var node = new ObservedNode("n1");
         await node.StartAsync();
@@ -31,7 +31,7 @@ public sealed class MemberEventTests : IAsyncLifetime
         _events = new ClusterEvents(parts.Live, change => _seen.Add(change.Kind));
     }
 
-    public Task DisposeAsync() => Task.CompletedTask;
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public void A_readmission_is_one_removal_and_then_one_addition()

@@ -4,7 +4,7 @@ using ReplicatedState.Client.Tests.Scripted;
 namespace ReplicatedState.Client.Tests.Calls;
 
 /// <summary>Many commands at once. Each names the size of its result, and the leader keeps results as a group does.</summary>
-public sealed class CommandBurstTests : IAsyncLifetime, IAsyncDisposable
+public sealed class CommandBurstTests : IAsyncLifetime
 {
     private const int SessionBytesMax = 1024 * 1024;
 
@@ -34,11 +34,9 @@ public sealed class CommandBurstTests : IAsyncLifetime, IAsyncDisposable
         _client = new TestClient(_cluster);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(3000, 2000)]

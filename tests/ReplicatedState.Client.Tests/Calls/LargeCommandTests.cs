@@ -5,7 +5,7 @@ using ReplicatedState.Client.Tests.Scripted;
 namespace ReplicatedState.Client.Tests.Calls;
 
 /// <summary>Commands that together exceed a client's window, at a leader that answers only when the test says so.</summary>
-public sealed class LargeCommandTests : IAsyncLifetime, IAsyncDisposable
+public sealed class LargeCommandTests : IAsyncLifetime
 {
     private const int Fitting = 8;
     private readonly ConcurrentQueue<TaskCompletionSource<EndpointReply>> _unanswered = new();
@@ -28,15 +28,13 @@ public sealed class LargeCommandTests : IAsyncLifetime, IAsyncDisposable
 
     private string Sent => string.Concat(_cluster.Commands.Skip(Fitting).Select(static sent => sent.Payload[0]));
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         _first = [.. Enumerable.Range(0, Fitting).Select(_ => _client.CommandAsync(Large('-')))];
         await TestClient.UntilAsync(() => _unanswered.Count == Fitting);
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(ReplyStatus.Ok)]

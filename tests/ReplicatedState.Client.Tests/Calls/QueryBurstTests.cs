@@ -6,7 +6,7 @@ using ReplicatedState.Client.Wire;
 namespace ReplicatedState.Client.Tests.Calls;
 
 /// <summary>Queries with large results. The node drops the first result of each, and answers its retry when the test says so.</summary>
-public sealed class QueryBurstTests : IAsyncLifetime, IAsyncDisposable
+public sealed class QueryBurstTests : IAsyncLifetime
 {
     private const int Fitting = 8;
     private const int ResultBytes = CallWindow.Bytes / Fitting * 11 / 10;
@@ -27,11 +27,10 @@ public sealed class QueryBurstTests : IAsyncLifetime, IAsyncDisposable
     }));
 
     /// <summary>A client reads the results that have filled the node's queue before it reads a refusal.</summary>
-    public Task InitializeAsync() => Task.WhenAll(Enumerable.Range(0, 2 * Fitting).Select(_ => _client.QueryAsync("answered")));
+    public async ValueTask InitializeAsync() =>
+        await Task.WhenAll(Enumerable.Range(0, 2 * Fitting).Select(_ => _client.QueryAsync("answered")));
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
-
-    Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
     [Theory]
     [InlineData(ReplyStatus.Ok, false)]

@@ -7,12 +7,12 @@ namespace ReplicatedState.Client.Tests.Grpc;
 /// <summary>How much can stand in a socket before a heartbeat or a call that is written next.</summary>
 public sealed class UnsentBytesTests
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task Little_waits_in_the_socket_of_http2_or_of_a_tcp_client_whose_link_is_full(bool isHttp2)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Only Linux limits the unsent bytes.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux limits the unsent bytes.");
         using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         using var listener = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { ReceiveBufferSize = 8 * 1024 };
         listener.Bind(new IPEndPoint(IPAddress.Loopback, 0));

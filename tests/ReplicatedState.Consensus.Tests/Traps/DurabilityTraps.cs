@@ -1,5 +1,4 @@
 using ReplicatedState.Consensus.Tests.Harness;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Consensus.Tests.Traps;
 

@@ -16,6 +16,8 @@ internal static class Program
 
     private static int Main(string[] args)
     {
+        if (TestRunner.IsCalled(args))
+            return TestRunner.Run(args);
         int seeds = 0;
         int from = 1;
         for (int i = 0; i + 1 < args.Length; i += 2)

@@ -6,7 +6,7 @@ namespace ReplicatedState.Histories.Tests;
 /// <summary>Histories of other projects with known verdicts.</summary>
 public sealed class LabelledHistoryTests
 {
-    [SkippableFact]
+    [Fact]
     public void Every_labelled_register_history_gets_the_expected_verdict()
     {
         string folder = ReferenceData.Folder("jepsen-etcd");
@@ -15,7 +15,7 @@ public sealed class LabelledHistoryTests
         ExpectVerdicts(RegisterModel.Register, labels.Select(l => (Path.Combine(folder, l.Key), l.Value)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Every_labelled_key_value_history_gets_the_expected_verdict()
     {
         string[] files = Directory.GetFiles(ReferenceData.Folder("kv"), "*.txt");
@@ -23,7 +23,7 @@ public sealed class LabelledHistoryTests
         ExpectVerdicts(RegisterModel.KeyValue, files.Select(f => (f, f.EndsWith("-ok.txt", StringComparison.Ordinal))));
     }
 
-    [SkippableFact]
+    [Fact]
     public void The_reported_order_of_the_valid_prefix_is_correct()
     {
         string folder = ReferenceData.Folder("jepsen-etcd");

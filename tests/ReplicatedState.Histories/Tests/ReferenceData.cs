@@ -9,7 +9,7 @@ internal static class ReferenceData
     public static string Folder(string name)
     {
         string? path = Root is { } root ? Path.Combine(root, name) : null;
-        Skip.If(path is null || !Directory.Exists(path), $"{name} is not here: set {Variable} to the folder that holds it.");
+        Assert.SkipWhen(path is null || !Directory.Exists(path), $"{name} is not here: set {Variable} to the folder that holds it.");
         return path!;
     }
 

@@ -6,34 +6,34 @@ namespace ReplicatedState.Integration.Chaos;
 /// <summary>Short chaos runs. <c>docs/verification.md</c> describes long ones.</summary>
 public sealed partial class ChaosRunTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task The_history_stays_linearizable_with_killed_paused_restarted_replaced_delayed_and_isolated_nodes()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Sends signals.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Sends signals.");
         await RunAsync(20, "kill,pause,partition,delay,restart,membership", ["r", "w", "cas"]);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_history_stays_linearizable_when_all_nodes_use_TCP()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Sends signals.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Sends signals.");
         await RunAsync(12, "kill,pause,partition", ["r", "w"], transport: "tcp");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_history_stays_linearizable_with_packet_loss_and_wrong_clocks()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Takes network namespaces and libfaketime.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Takes network namespaces and libfaketime.");
         string output = await RunAsync(12, "partition,loss,clock", ["r", "w"]);
         string skipped = string.Join(
             " ", output.Split(Environment.NewLine).Where(line => line.StartsWith("!!!", StringComparison.Ordinal)));
-        Skip.If(skipped.Length > 0, skipped);
+        Assert.SkipWhen(skipped.Length > 0, skipped);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_nodes_of_a_killed_chaos_run_stop_on_their_own()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Reads /proc.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Reads /proc.");
         string directory = Directory.CreateTempSubdirectory("chaos-orphaned-").FullName;
         await using (var run = new ChaosProcess("--seconds", "60", "--faults", "pause,partition", "--data", directory))
         {

@@ -15,7 +15,7 @@ public sealed class DashboardBrowser : IAsyncLifetime
     /// <summary>The addresses that the last page has requested.</summary>
     public ConcurrentQueue<string> Requests { get; } = [];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         string? program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
             .Select(static folder => Path.Combine(folder, "chromium"))
@@ -38,7 +38,7 @@ public sealed class DashboardBrowser : IAsyncLifetime
 
     public async Task<IPage> NewPageAsync()
     {
-        Skip.If(_browser is null, "!!! CHROMIUM IS NOT INSTALLED, so the dashboard isn't tested: apt-get install chromium.");
+        Assert.SkipWhen(_browser is null, "!!! CHROMIUM IS NOT INSTALLED, so the dashboard isn't tested: apt-get install chromium.");
         await Task.WhenAll(_browser!.Contexts.ToArray().Select(static context => context.CloseAsync()));
         Errors.Clear();
         Requests.Clear();
@@ -62,7 +62,7 @@ public sealed class DashboardBrowser : IAsyncLifetime
         return path;
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_browser is not null)
             await _browser.DisposeAsync();

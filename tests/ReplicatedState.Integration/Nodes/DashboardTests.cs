@@ -21,7 +21,7 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
     private static readonly bool UpdatesPicture = Environment.GetEnvironmentVariable("UPDATE_DASHBOARD_PICTURE") == "1";
     private readonly string _data = Directory.CreateTempSubdirectory("dashboard-").FullName;
 
-    [SkippableFact]
+    [Fact]
     public async Task A_followers_page_agrees_with_the_REST_answers_while_the_leader_is_killed_and_returns()
     {
         IPage page = await browser.NewPageAsync();
@@ -74,7 +74,7 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
         Task PayAsync(long amount) => bank.TransferAsync(new Transfer(Guid.NewGuid(), ada, bob, amount)).AsTask();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Under_another_prefix_a_viewer_sees_an_operator_acts_and_names_with_markup_stay_text()
     {
         IPage page = await browser.NewPageAsync();
@@ -110,7 +110,7 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
         await app.StopAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_outcome_outlasts_a_reconnection_and_a_redirect_to_a_login_is_not_taken_for_a_dead_node()
     {
         IPage page = await browser.NewPageAsync();

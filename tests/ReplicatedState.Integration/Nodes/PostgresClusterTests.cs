@@ -9,10 +9,10 @@ public sealed class PostgresClusterTests
 {
     private const string ConnectionVariable = "CONSENSUS_STORAGE__POSTGRES_OPTIONS__CONNECTION_STRING";
 
-    [SkippableFact]
+    [Fact]
     public async Task A_cluster_whose_database_crashes_under_load_executes_every_command_once()
     {
-        Skip.IfNot(PostgresServer.IsInstalled, PostgresServer.Missing);
+        Assert.SkipUnless(PostgresServer.IsInstalled, PostgresServer.Missing);
         using var server = new PostgresServer();
         await using var nodes = new TableTrio(builder =>
         {

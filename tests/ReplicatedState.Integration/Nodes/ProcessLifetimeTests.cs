@@ -5,10 +5,10 @@ namespace ReplicatedState.Integration.Nodes;
 /// <summary>No process is left behind, however the demonstration ends.</summary>
 public sealed class ProcessLifetimeTests
 {
-    [SkippableFact]
+    [Fact]
     public async Task An_interrupted_demonstration_stops_its_nodes()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Sends SIGINT and reads /proc.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Sends SIGINT and reads /proc.");
         string data = Directory.CreateTempSubdirectory("bank-interrupted-").FullName;
         await using (BankProcess demonstration = Demonstrate(data))
         {
@@ -27,10 +27,10 @@ public sealed class ProcessLifetimeTests
         Directory.Delete(data, recursive: true);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_nodes_of_a_killed_demonstration_stop_on_their_own()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Reads /proc.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Reads /proc.");
         string data = Directory.CreateTempSubdirectory("bank-orphaned-").FullName;
         await using (BankProcess demonstration = Demonstrate(data))
         {

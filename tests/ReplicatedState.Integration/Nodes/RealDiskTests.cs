@@ -16,7 +16,7 @@ public sealed class RealDiskTests : IDisposable
 
     public void Dispose() => _volume.Dispose();
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Stores))]
     public async Task A_full_disk_stops_the_node_with_a_message_and_loses_no_acknowledged_command(string store)
     {
@@ -33,7 +33,7 @@ public sealed class RealDiskTests : IDisposable
         await using BankProcess again = await StartAndVerifyAsync(store);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Stores))]
     public async Task A_file_system_that_is_shut_down_stops_the_node_and_loses_no_acknowledged_command(string store)
     {

@@ -16,10 +16,10 @@ public sealed class RefusedMappingTests : IDisposable
 
     public void Dispose() => Directory.Delete(_root, recursive: true);
 
-    [SkippableFact]
+    [Fact]
     public async Task A_node_that_cannot_map_files_names_the_journal_which_then_works_in_the_same_directory()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "!!! NO REFUSED MAPPING IS TESTED: that needs Linux.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "!!! NO REFUSED MAPPING IS TESTED: that needs Linux.");
         using (Process mkfifo = Process.Start("mkfifo", [Path.Combine(_root, "pipe")]))
             await mkfifo.WaitForExitAsync();
         using IStorageFile pipe = LocalDisk.ForThisSystem().Open(Path.Combine(_root, "pipe"), FileOpenMode.Existing);

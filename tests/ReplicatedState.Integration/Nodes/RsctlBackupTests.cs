@@ -17,9 +17,9 @@ public sealed class RsctlBackupTests : IAsyncLifetime
 
     private string Folder => Path.Combine(_directory, "backups");
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_nodes.Select(static node => node.StopAsync()));
         foreach (WebApplication node in _nodes)

@@ -7,7 +7,7 @@ using ReplicatedState.AspNetCore.Tests.Security;
 namespace ReplicatedState.Integration.Nodes;
 
 /// <summary>Three processes of the key-value sample with certificates and keys. Each test leaves them as a healthy cluster.</summary>
-public sealed class RsctlCluster : IAsyncLifetime, IDisposable
+public sealed class RsctlCluster : IAsyncLifetime
 {
     internal const string AdminKey = "the-key-of-the-administrator";
     internal const string ViewerKey = "@the-key-of-the-dashboard";
@@ -38,7 +38,7 @@ public sealed class RsctlCluster : IAsyncLifetime, IDisposable
         ("RSCTL_API_KEY_FILE", PathOf("key")),
     ];
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         foreach (string name in Founders)
             Start(name, Founders);
@@ -46,15 +46,11 @@ public sealed class RsctlCluster : IAsyncLifetime, IDisposable
             await ReadyAsync(name);
     }
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (BankProcess process in _processes.Values)
             await process.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
-    }
-
-    public void Dispose()
-    {
         _http.Dispose();
         Authority.Dispose();
     }

@@ -75,20 +75,20 @@ public sealed class RsctlSingleNodeTests : IDisposable
     public Task A_mistake_is_named(int exitCode, string cause, params string[] arguments) =>
         RunAsync(arguments).FailsAsync(exitCode, cause);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData(5, "status")]
     [InlineData(2, "status", "--unknown")]
     public async Task The_exit_code_stays_when_messages_cannot_be_written(int exitCode, params string[] arguments)
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "/dev/full is Linux's");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/full is Linux's");
         Rsctl.Result result = await Rsctl.RunInShellAsync("exec \"$@\" 2>/dev/full", [.. arguments, "-e", $"127.0.0.1:{_port}"]);
         Assert.Equal(exitCode, result.ExitCode);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_snapshot_is_verified_without_the_right_to_write_it()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "setpriv is Linux's");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "setpriv is Linux's");
         await using (WebApplication node = await StartAsync<FirstMeter>("first"))
             await RunAsync("snapshot", "take", "-g", "system").SucceedsAsync();
         string snapshot = Directory.GetFiles(Path.Combine(_directory, "first", "snap", "0"), "*.snap")[0];

@@ -18,9 +18,9 @@ internal sealed partial class Volume : IDisposable
 
     private string Image => Path.Combine(_root, "image");
 
-    public void MountTmpfs() => Skip.IfNot(_isMounted = Run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", MountPoint), CannotMount);
+    public void MountTmpfs() => Assert.SkipUnless(_isMounted = Run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", MountPoint), CannotMount);
 
-    public void MountExt4() => Skip.IfNot(Run("mkfs.ext4", "-q", "-b", "4096", Image, "128m") && MountImage(), CannotMount);
+    public void MountExt4() => Assert.SkipUnless(Run("mkfs.ext4", "-q", "-b", "4096", Image, "128m") && MountImage(), CannotMount);
 
     /// <summary>Shuts ext4 down without writing its data or its journal, as a power cut does. Every later operation fails.</summary>
     public void CutPower()

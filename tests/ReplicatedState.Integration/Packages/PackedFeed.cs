@@ -25,7 +25,7 @@ public sealed class PackedFeed : IAsyncLifetime
     /// <summary>The home for a <see cref="DotnetCommand"/>.</summary>
     public string Home => Path.Combine(_root, "home");
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         // One run of MSBuild for all packages: each start costs more than packing.
         string all = Path.Combine(_root, "pack.proj");
@@ -88,10 +88,10 @@ public sealed class PackedFeed : IAsyncLifetime
         return directory;
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_root, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 }
 

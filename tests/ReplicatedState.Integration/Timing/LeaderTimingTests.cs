@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Json;
 using ReplicatedState.AspNetCore;
 using ReplicatedState.Integration.Nodes;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Integration.Timing;
 
@@ -15,10 +14,10 @@ public sealed class LeaderTimingTests(ITestOutputHelper output)
 {
     private static readonly RaftSection Raft = new();
 
-    [SkippableFact]
+    [Fact]
     public async Task A_leader_keeps_leading_on_a_machine_with_ten_times_too_much_load()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "Uses nice and timeout.");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Uses nice and timeout.");
         TimeSpan length = TimeSpan.FromSeconds(15);
         TimeSpan stallMax = Raft.ElectionTimeoutMin / 2;
         await using var nodes = new BankTrio();
@@ -51,13 +50,13 @@ public sealed class LeaderTimingTests(ITestOutputHelper output)
                 + $"in which this process never stood still for more than {stalled.TotalMilliseconds:0} ms.{nodes.Outputs}");
         }
 
-        Skip.If(
+        Assert.SkipWhen(
             true,
             $"!!! NOT MEASURED: whatever else this machine does stops processes for up to {stalled.TotalMilliseconds:0} ms, "
             + "as long as a leader may be silent.");
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_killed_leader_is_replaced_within_one_and_a_half_election_timeouts()
     {
         const int Kills = 4;
@@ -95,7 +94,7 @@ public sealed class LeaderTimingTests(ITestOutputHelper output)
             await nodes.ReadyAsync(leader);
         }
 
-        Skip.If(
+        Assert.SkipWhen(
             measured < Kills,
             $"!!! MEASURED {measured} OF {Kills} KILLS: whatever else this machine does stops processes for up to "
             + $"{stalled.TotalMilliseconds:0} ms.");

@@ -17,11 +17,11 @@ public sealed class RollOutTests(PackedFeed feed)
     /// <summary>Six standard deviations of a fair coin.</summary>
     private static readonly double Tolerance = 6 * Math.Sqrt(Batches * BatchSize) / 2;
 
-    [SkippableFact]
+    [Fact]
     public async Task A_rolling_upgrade_a_rollback_and_another_upgrade_under_load_end_with_a_raised_level()
     {
         string packages = Path.GetFullPath(Path.Combine(Build.RepositoryRoot, "..", "shared", "released", Release, "packages"));
-        Skip.IfNot(
+        Assert.SkipUnless(
             Directory.Exists(packages),
             $"!!! NO ROLL-OUT IS TESTED: the packages of the release {Release} are missing; they belong into {packages}.");
         string before = await BuildAsync("before", packages, $"0.1.0-{Release}", "-p:Runtime=net10.0");

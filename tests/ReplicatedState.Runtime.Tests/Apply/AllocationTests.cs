@@ -2,7 +2,6 @@ using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Runtime.Tests.Apply;
 

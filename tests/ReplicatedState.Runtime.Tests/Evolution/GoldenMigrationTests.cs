@@ -7,7 +7,7 @@ public sealed class GoldenMigrationTests : IAsyncLifetime
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("golden-").FullName;
 
-    public async Task InitializeAsync()
+    public async ValueTask InitializeAsync()
     {
         var first = new GoldenFiles<First.Ledger>(_folder) { Writes = true };
         var second = new GoldenFiles<Second.Ledger>(_folder) { Writes = true };
@@ -15,10 +15,10 @@ public sealed class GoldenMigrationTests : IAsyncLifetime
         await second.KeepAsync("notes", (Second.ILedgerClient ledger) => ledger.BookAsync("ada", 50, "tip").AsTask());
     }
 
-    public Task DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Directory.Delete(_folder, recursive: true);
-        return Task.CompletedTask;
+        return ValueTask.CompletedTask;
     }
 
     [Fact]

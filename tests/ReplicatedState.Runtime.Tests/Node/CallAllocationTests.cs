@@ -8,7 +8,6 @@ using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Testing;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 

@@ -2,7 +2,6 @@ using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
-using Xunit.Abstractions;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 

@@ -14,7 +14,7 @@ public sealed partial class CorruptedScenarioTests
     public void A_changed_number_in_an_expected_output_fails() =>
         ExpectEveryCorruptionToFail(OwnScriptTests.Path("election_and_replication"));
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(ReferenceScenarioTests.Files), MemberType = typeof(ReferenceScenarioTests))]
     public void A_changed_number_in_a_reference_output_fails(string name) => ExpectEveryCorruptionToFail(ReferenceData.File(name));
 
@@ -23,12 +23,12 @@ public sealed partial class CorruptedScenarioTests
     [InlineData("quorums_of_one_and_two_sets")]
     public void A_changed_number_in_a_table_fails(string name) => ExpectEveryCorruptionToFail(OwnScriptTests.Path(name));
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(ReferenceScenarioTests.Tables), MemberType = typeof(ReferenceScenarioTests))]
     public void A_changed_number_in_a_reference_table_fails(string kind, string name) =>
         ExpectEveryCorruptionToFail(ReferenceData.File(name, kind));
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(ReferenceScenarioTests.MembershipChanges), MemberType = typeof(ReferenceScenarioTests))]
     public void A_changed_number_in_a_resulting_configuration_fails(string name)
     {

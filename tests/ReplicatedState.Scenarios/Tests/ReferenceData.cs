@@ -9,7 +9,7 @@ internal static class ReferenceData
     public static string File(string name, string kind = "interaction")
     {
         string? path = Root is { } root ? Path.Combine(root, "etcd-raft", kind, name + ".txt") : null;
-        Skip.If(
+        Assert.SkipWhen(
             path is null || !System.IO.File.Exists(path),
             $"{name}.txt is not here: set {Variable} to the folder that holds etcd-raft/{kind}.");
         return path!;

@@ -12,7 +12,7 @@ public sealed class ReferenceScenarioTests
         "replicate_pause", "single_node", "snapshot_succeed_via_app_resp",
     ];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Files))]
     public void The_core_produces_the_output_of_the_reference_engine(string name)
     {
@@ -39,7 +39,7 @@ public sealed class ReferenceScenarioTests
         { "confchange", "zero" },
     };
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(MembershipChanges))]
     public void Membership_changes_end_in_the_same_configuration_as_in_the_reference_engine(string name)
     {
@@ -47,14 +47,14 @@ public sealed class ReferenceScenarioTests
         Assert.True(result is { Passed: true, Exempt: null }, result.ToString());
     }
 
-    [SkippableFact]
+    [Fact]
     public void Scenarios_with_unchecked_membership_changes_are_reported_as_exempt()
     {
         ScenarioResult result = ScenarioRunner.Run(ReferenceData.File("confchange_disable_validation"));
         Assert.StartsWith("EXEMPT", result.ToString(), StringComparison.Ordinal);
     }
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Tables))]
     public void Quorums_and_configurations_match_the_reference_engine(string kind, string name)
     {

@@ -57,10 +57,10 @@ public sealed partial class PosixDiskTests : IDisposable
         Assert.Equal("new", File.ReadAllText(In("file")));
     }
 
-    [SkippableFact]
+    [Fact]
     public void The_questions_of_a_node_at_rest_allocate_nothing()
     {
-        Skip.If(OperatingSystem.IsWindows(), "Windows has a disk of its own.");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has a disk of its own.");
         string directory = _directory, file = In("file");
         _disk.Open(file, FileOpenMode.New).Dispose();
         Assert.True(Ask());
@@ -140,10 +140,10 @@ public sealed partial class PosixDiskTests : IDisposable
         Assert.Throws<StorageFailedException>(() => _disk.SyncDirectory(In("missing")));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_full_device_is_reported_as_such()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "/dev/full is Linux's");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/full is Linux's");
         using IStorageFile full = _disk.Open("/dev/full", FileOpenMode.Existing);
         StorageFailedException error = Assert.Throws<StorageFailedException>(() => full.Write(0, new byte[512]));
         Assert.Contains("/dev/full", error.Message, StringComparison.Ordinal);
@@ -169,12 +169,12 @@ public sealed partial class PosixDiskTests : IDisposable
         _disk.Lock(In("LOCK")).Dispose();
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("raft")]
     [InlineData("snap")]
     public void Two_data_directories_cannot_use_one_volume_at_once(string folder)
     {
-        Skip.If(OperatingSystem.IsWindows(), "needs locks of directories");
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs locks of directories");
         _disk.CreateDirectory(In($"n1/{folder}"));
         _disk.CreateDirectory(In("n2"));
         Directory.CreateSymbolicLink(In($"n2/{folder}"), In($"n1/{folder}"));
@@ -189,10 +189,10 @@ public sealed partial class PosixDiskTests : IDisposable
         DataDirectory.Open(_disk, In("n2")).Dispose();
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_lock_keeps_another_process_out()
     {
-        Skip.IfNot(System.IO.File.Exists("/usr/bin/flock"), "needs flock(1) of util-linux");
+        Assert.SkipUnless(System.IO.File.Exists("/usr/bin/flock"), "needs flock(1) of util-linux");
         using IDisposable held = _disk.Lock(In("LOCK"));
         Assert.NotEqual(0, RunFlock());
         held.Dispose();
@@ -200,10 +200,10 @@ public sealed partial class PosixDiskTests : IDisposable
     }
 
     /// <summary>A child process has such a copy between fork and exec.</summary>
-    [SkippableFact]
+    [Fact]
     public void A_released_lock_is_free_even_if_another_process_inherited_its_descriptor()
     {
-        Skip.IfNot(OperatingSystem.IsLinux(), "needs /proc");
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         IDisposable held = _disk.Lock(In("LOCK"));
 
         // Other tests close descriptors meanwhile. LinkTarget is null for a link that is gone, where ResolveLinkTarget throws.

@@ -12,7 +12,7 @@ namespace ReplicatedState.Storage.Tests.Encryption;
 
 public sealed class EncryptedPostgresTests(PostgresServer server) : PostgresTest(server)
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(0UL, "abcde")]
     [InlineData(2UL, "cde")]
     public void A_log_in_the_database_is_encrypted_in_place(ulong snapshot, string expected)

@@ -10,7 +10,7 @@ namespace ReplicatedState.Storage.Tests.Postgres;
 
 public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(server)
 {
-    [SkippableTheory]
+    [Theory]
     [InlineData(nameof(Cut.LostRequest))]
     [InlineData(nameof(Cut.LostAnswer))]
     [InlineData(nameof(Cut.HalfOpenConnection))]
@@ -29,7 +29,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("abc", Letters(store));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("UPDATE log")]
     [InlineData("COPY")]
     [InlineData("PGCOPY")]
@@ -45,7 +45,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("ab", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_broken_connection_does_not_rule_out_the_only_primary_of_several_hosts()
     {
         using var proxy = new CuttingProxy(Server);
@@ -62,7 +62,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Sessions_that_the_server_ends_at_any_moment_lose_nothing()
     {
         using PostgresLogStore store = Open();
@@ -87,7 +87,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         await outages;
     }
 
-    [SkippableFact]
+    [Fact]
     public void After_the_reconnect_timeout_the_store_fails_for_good_and_a_restart_finds_what_was_synced()
     {
         Options.ReconnectTimeout = TimeSpan.FromMilliseconds(100);
@@ -108,7 +108,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(again));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_store_stops_if_a_copy_of_its_node_had_the_schema_during_an_outage()
     {
         using PostgresLogStore store = Open();
@@ -118,7 +118,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal(0L, InSchema("SELECT count(*) FROM entries"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_server_that_returns_without_its_last_commit_is_refused_also_at_the_next_start()
     {
         using PostgresLogStore store = Open();
@@ -129,7 +129,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Refuses("has lost commits", () => Open(Disk.Copy(2))); // as if the process were killed before it closes the store
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_failover_during_a_start_may_lose_the_commit_that_a_killed_node_was_waiting_for()
     {
         using (PostgresLogStore earlier = Open())
@@ -152,7 +152,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("ab", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_read_only_server_is_waited_for()
     {
         Options.ReconnectTimeout = TimeSpan.Zero; // a second attempt could fail for another cause: the first one's session
@@ -160,7 +160,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Refuses("reconnect_timeout has passed: 25006", () => Open());
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_standby_is_not_read()
     {
         using var own = new PostgresServer();
@@ -172,7 +172,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Contains("is a standby", Assert.Throws<LogReadException>(() => Letters(store)).Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_sync_waits_for_a_locked_table()
     {
         Options.ReconnectTimeout = TimeSpan.Zero;
@@ -192,14 +192,14 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_server_without_fsync_is_refused()
     {
         using IDisposable setting = Set("fsync", "off");
         Refuses("fsync = off", () => Open());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("pg_cancel_backend")]
     [InlineData("pg_terminate_backend")]
     public async Task A_sync_waits_for_a_synchronous_standby_even_if_the_server_ends_the_wait(string end)
@@ -221,7 +221,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_failover_to_the_synchronous_standby_repeats_the_commit_that_only_the_primary_had()
     {
         const string Waiting = "SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
@@ -248,7 +248,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Reads_leave_their_connection_when_the_writer_has_connected_again()
     {
         const string Reader = "SELECT pid FROM pg_stat_activity WHERE application_name = 'moved' AND query LIKE 'SELECT index,%'";
@@ -265,7 +265,7 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
         Assert.NotNull(Server.Execute($"{Reader} AND pid <> {before}"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Of_several_hosts_none_is_chosen_that_is_read_only()
     {
         Options.ReconnectTimeout = TimeSpan.Zero;

@@ -10,11 +10,11 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
 {
     public static TheoryData<string> Checks => [.. LogStoreConformance.Checks];
 
-    [SkippableTheory]
+    [Theory]
     [MemberData(nameof(Checks))]
     public void The_store_conforms(string check) => new LogStoreConformance(() => Open()).Run(check);
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("Node-1.eu, größe")]
     [InlineData("a\"; DROP SCHEMA public; --'$1 @p")]
     public void The_name_of_a_schema_stays_text_and_is_remembered(string name)
@@ -28,7 +28,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal("ab", Letters(again));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Flushed_entries_are_in_the_database_while_the_store_is_open()
     {
         using PostgresLogStore store = Open();
@@ -40,14 +40,14 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal(1L, InSchema("SELECT count(*) FROM entries"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_name_that_PostgreSQL_would_cut_is_refused()
     {
         Options.Schema = new string('ä', 32);
         Assert.Contains("63 bytes", Assert.Throws<InvalidConfigurationException>(() => Open()).Message, StringComparison.Ordinal);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("postgres://shop:hunter2@db.invalid/shop", "is a URL")]
     [InlineData("Host=postgres://shop:hunter2@db.invalid/shop", "is a URL")]
     [InlineData("host=/absent user=shop password=hunter2", "no semicolons")]
@@ -64,7 +64,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.False(Disk.DirectoryExists("/data/raft"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("Multiplexing=true")]
     [InlineData("multiplexing=false;Write Coalescing Buffer Threshold Bytes=1000")]
     [InlineData("WriteCoalescingBufferThresholdBytes=1000")]
@@ -76,7 +76,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_role_needs_nothing_but_a_schema_of_its_own()
     {
         Server.Execute("CREATE ROLE shop LOGIN PASSWORD 'secret'");
@@ -89,7 +89,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_login_may_switch_to_the_role_that_owns_the_schema()
     {
         Server.Execute("CREATE ROLE owner; CREATE ROLE rotated LOGIN PASSWORD 'secret' IN ROLE owner; ALTER ROLE rotated SET role = owner");
@@ -102,7 +102,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal("owner", InSchema("SELECT relowner::regrole::text FROM pg_class WHERE oid = 'entries'::regclass"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_role_without_rights_is_not_told_that_the_log_is_lost()
     {
         Open().Dispose();
@@ -111,7 +111,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses("permission denied", () => Open());
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_single_host_may_be_asked_for_as_the_primary()
     {
         Options.ConnectionString += ";Target Session Attributes=primary";
@@ -120,7 +120,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal("a", Letters(store));
     }
 
-    [SkippableFact]
+    [Fact]
     public void An_idle_store_keeps_its_lock_on_a_server_that_ends_idle_sessions()
     {
         // The second store waits for the lock for several seconds.
@@ -129,7 +129,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses("in use by another process", () => Open(new SimulatedDisk(2)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_copy_of_the_data_directory_is_refused_once_the_original_has_changed_the_log()
     {
         Open().Dispose();
@@ -143,7 +143,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses("an older copy", () => Open(copy));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Reading_a_clone_of_the_schema_leaves_the_original_usable()
     {
         using (PostgresLogStore store = Open())
@@ -163,7 +163,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Equal(2L, Server.Execute($"SELECT count(*) FROM {original}.entries"));
     }
 
-    [SkippableFact]
+    [Fact]
     public void After_a_kill_a_clone_from_before_the_last_snapshot_is_refused()
     {
         using PostgresLogStore store = Open();
@@ -178,7 +178,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses("has lost commits", () => Open(Disk.Copy(2)));
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_second_node_on_the_schema_is_refused_while_the_first_runs_and_afterwards()
     {
         using (PostgresLogStore first = Open())
@@ -190,7 +190,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses("the log of another data directory", () => Open(new SimulatedDisk(2)));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("DROP TABLE log, groups, entries", "holds no log")]
     [InlineData("UPDATE log SET format = 2", "another format")]
     [InlineData("UPDATE log SET transactions = transactions - 1", "has lost commits")]
@@ -207,7 +207,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Refuses(cause, () => Open());
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("UPDATE entries SET payload = 'x' WHERE index = 2")]
     [InlineData("DELETE FROM entries WHERE index = 2")]
     public void A_read_names_a_changed_entry(string change)
@@ -218,7 +218,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
         Assert.Contains("entry 2", Assert.Throws<LogReadException>(() => Letters(store)).Message, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public void A_read_joins_synced_and_unsynced_entries_within_its_limit()
     {
         using PostgresLogStore store = Open();
@@ -229,7 +229,7 @@ public sealed class PostgresStoreTests(PostgresServer server) : PostgresTest(ser
             Assert.Equal(Math.Clamp(bytes / 33, 1, 5), store.Read(Group, 1, new Entry[9], bytes));
     }
 
-    [SkippableFact]
+    [Fact]
     public void Compacted_rows_are_deleted_in_steps_and_also_after_a_restart()
     {
         using (PostgresLogStore store = Open())

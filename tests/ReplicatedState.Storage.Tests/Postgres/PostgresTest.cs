@@ -19,7 +19,7 @@ public abstract class PostgresTest
 
     protected PostgresTest(PostgresServer server)
     {
-        Skip.IfNot(PostgresServer.IsInstalled, PostgresServer.Missing);
+        Assert.SkipUnless(PostgresServer.IsInstalled, PostgresServer.Missing);
         Server = server;
         Options = new PostgresOptions
         {

@@ -141,10 +141,10 @@ public sealed class DeterminismProbeTests
     public Task The_local_time_zone_is_found() =>
         FoundAsync<TimeZoneHazard, ITimeZoneHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherZone);
 
-    [SkippableFact]
+    [Fact]
     public Task Sorting_by_culture_data_is_found()
     {
-        Skip.IfNot(
+        Assert.SkipUnless(
             Directory.Exists("/usr/lib") && Directory.EnumerateFiles("/usr/lib", "libicuuc.so*", SearchOption.AllDirectories).Any(),
             "There is no culture data on this machine.");
         return FoundAsync<SortingHazard, ISortingHazardClient>((m, n, i) => m.DoAsync(n, i).AsTask(), OtherZone);

@@ -323,9 +323,9 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         Assert.Empty(foreign.Requests);
     }
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         foreach (NodeHost host in _running)
             await host.DisposeAsync();

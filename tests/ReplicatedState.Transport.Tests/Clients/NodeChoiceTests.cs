@@ -64,12 +64,12 @@ public abstract class NodeChoiceTests(bool isTcp)
         await QueryAsync(client);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("prod")]
     [InlineData("staging")]
     public async Task A_client_tries_the_other_addresses_of_a_name_whose_first_node_is_of_no_use(string clusterOfFirst)
     {
-        Skip.If(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
         var waiting = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, ReplyStatus.NoLeader));
         await using NodeHost first = await StartAsync(clusterOfFirst, waiting);
         await using NodeHost second = await StartAsync("prod", ScriptedNode.Echo(), first.Port, Second);
@@ -83,10 +83,10 @@ public abstract class NodeChoiceTests(bool isTcp)
         await QueryAsync(client);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_client_resolves_the_leaders_name_again_if_it_has_led_to_a_follower()
     {
-        Skip.If(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
+        Assert.SkipWhen(OperatingSystem.IsMacOS(), "!!! This system has only one loopback address.");
         string name = "";
         await using NodeHost follower = await StartAsync("prod", Redirecting(() => name));
         await using NodeHost leader = await StartAsync("prod", ScriptedNode.Echo(), follower.Port, Second);

@@ -11,10 +11,10 @@ public sealed class AllocationTests
 {
     private const int FramesPerWindow = 100;
 
-    [SkippableFact]
+    [Fact]
     public async Task A_small_frame_allocates_nothing_on_the_sending_and_the_reading_thread()
     {
-        Skip.If(
+        Assert.SkipWhen(
             typeof(NodeTransport).Assembly.GetCustomAttribute<DebuggableAttribute>() is { IsJITOptimizerDisabled: true },
             "In a debug build, the compiler allocates the state of every asynchronous method.");
         using var receiver = new MeasuringReceiver();

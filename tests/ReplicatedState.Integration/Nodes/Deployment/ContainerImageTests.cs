@@ -10,7 +10,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
 {
     private const string Data = "/home/app/data";
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("KeyValue", "/consensus/apply")]
     [InlineData("JobQueue", "/jobs?recipient=ann@example.org")]
     [InlineData("Locks", "/locks/report?owner=ann&seconds=5")]
@@ -32,7 +32,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         await node.StopAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_image_of_the_bank_starts_its_demonstration()
     {
         Image image = await images.OfSampleAsync("Bank");
@@ -43,7 +43,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         await bank.StopAsync(exitCode: 130);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task The_services_of_the_compose_file_form_a_cluster()
     {
         Image image = await images.OfTemplateAsync(feed);
@@ -66,7 +66,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         Assert.Equal(3, (int)await nodes[2].GetAsync("/counters/visits"));
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("CONSENSUS_BOOTSTRAP=never", 1, "holds no node")]
     [InlineData("CONSENSUS_STORAGE_PATH=/app/data", 1, "Read-only file system")]
     [InlineData($"CONSENSUS_STORAGE_PATH={Data}/lost+found", 1, "denied")]
@@ -81,7 +81,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         Assert.Contains(cause, node.Process.Output, StringComparison.Ordinal);
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_node_that_waits_for_peers_accepts_service_links_and_signals()
     {
         Image image = (await images.OfTemplateAsync(feed))
@@ -99,7 +99,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         await node.StopAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_node_under_a_memory_limit_takes_more_writes_than_its_heap_could_hold()
     {
         Image image = (await images.OfSampleAsync("KeyValue"))
@@ -114,7 +114,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         await node.StopAsync();
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task A_state_of_half_the_heap_is_served_without_snapshots_also_after_a_restart()
     {
         Image image = (await images.OfSampleAsync("KeyValue"))
@@ -134,7 +134,7 @@ public sealed class ContainerImageTests(PackedFeed feed, Images images)
         }
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task An_unreadable_lost_and_found_hinders_neither_backup_nor_restore_nor_recovery()
     {
         Image image = await images.OfTemplateAsync(feed);

@@ -45,7 +45,7 @@ public sealed class DeploymentFileTests(PackedFeed feed, Images images)
         Assert.ThrowsAny<YamlException>(() => Manifest.Parse(yaml.Replace($"{field}:", $"{field}x:", StringComparison.Ordinal)));
     }
 
-    [SkippableFact]
+    [Fact]
     public async Task Kubectl_reads_all_objects_and_knows_every_field_of_the_stateful_set()
     {
         string source = await images.SourceAsync(feed), path = Manifest.PathIn(source);

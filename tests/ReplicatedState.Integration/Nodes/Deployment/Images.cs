@@ -35,9 +35,9 @@ public sealed class Images : IAsyncLifetime
     private readonly Dictionary<string, Task> _steps = [];
     private BankProcess? _registry;
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         if (_registry is not null)
             await _registry.DisposeAsync();
@@ -91,7 +91,7 @@ public sealed class Images : IAsyncLifetime
         await using (var probe = BankProcess.StartCommand(["unshare", "-npf", "--mount-proc", "ip", "link", "add", "type", "veth"]))
         {
             await probe.EndsAsync();
-            Skip.If(probe.ExitCode != 0, "!!! CONTAINERS WERE NOT TESTED: that needs root and namespaces.");
+            Assert.SkipWhen(probe.ExitCode != 0, "!!! CONTAINERS WERE NOT TESTED: that needs root and namespaces.");
         }
 
         await File.WriteAllTextAsync($"{_root}/registry.yml", $$"""

@@ -10,7 +10,7 @@ public sealed class KubernetesTests(PackedFeed feed, Images images)
 {
     private readonly ConcurrentBag<int> _replies = [];
 
-    [SkippableFact]
+    [Fact]
     [Trait("Category", "Long")]
     public async Task Pods_form_a_cluster_and_lose_no_call_in_a_rolling_restart_a_change_of_volume_or_scaling()
     {

@@ -10,7 +10,7 @@ internal static class Programs
     {
         string? path = Environment.GetEnvironmentVariable("PATH")?.Split(':')
             .Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
-        Skip.If(path is null || !OperatingSystem.IsLinux(), $"!!! A DEPLOYMENT WAS NOT TESTED: that needs Linux and {name}.");
+        Assert.SkipWhen(path is null || !OperatingSystem.IsLinux(), $"!!! A DEPLOYMENT WAS NOT TESTED: that needs Linux and {name}.");
         return path;
     }
 

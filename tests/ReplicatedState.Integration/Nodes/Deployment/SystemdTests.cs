@@ -10,7 +10,7 @@ public sealed class SystemdTests(PackedFeed feed, Images images) : IDisposable
     private readonly string _directory = Directory.CreateTempSubdirectory("unit-").FullName;
     private readonly int _httpPort = Ports.Take();
 
-    [SkippableFact]
+    [Fact]
     public async Task Systemd_has_no_objection_to_the_unit()
     {
         string unit = await UnitAsync(), path = $"{_directory}/shop.service";
@@ -21,7 +21,7 @@ public sealed class SystemdTests(PackedFeed feed, Images images) : IDisposable
         Assert.DoesNotContain("shop.service", await Programs.RunAsync("systemd-analyze", "verify", path), StringComparison.Ordinal);
     }
 
-    [SkippableTheory]
+    [Theory]
     [InlineData("")]
     [InlineData("@")]
     public async Task A_node_reports_its_start_without_a_majority_and_then_its_stop(string prefix)

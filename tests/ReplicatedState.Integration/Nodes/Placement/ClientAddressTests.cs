@@ -12,9 +12,9 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
 
     private ProxiedTrio Trio { get; } = new();
 
-    public Task InitializeAsync() => Task.CompletedTask;
+    public ValueTask InitializeAsync() => ValueTask.CompletedTask;
 
-    public async Task DisposeAsync() => await Trio.DisposeAsync();
+    public async ValueTask DisposeAsync() => await Trio.DisposeAsync();
 
     [Fact]
     public async Task Behind_port_mappings_a_client_learns_only_mapped_addresses_and_follows_the_leader()

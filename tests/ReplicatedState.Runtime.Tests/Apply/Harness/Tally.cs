@@ -287,7 +287,7 @@ internal sealed class Tally : IReplicatedStateMachine<Tally>
         _ => new InvalidOperationException("the " + kind + " was wrong"),
     };
 
-    private static Exception ReadString(byte[] malformed) => Record.Exception(new BinaryReader(new MemoryStream(malformed)).ReadString);
+    private static Exception ReadString(byte[] malformed) => Record.Exception(new BinaryReader(new MemoryStream(malformed)).ReadString)!;
 
     private delegate void WriteArguments(ref MessagePackWriter writer);
 
