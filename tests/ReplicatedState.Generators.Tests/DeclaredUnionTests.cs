@@ -1,5 +1,4 @@
 using ReplicatedState.Generators.Tests.Restoring;
-using ReplicatedState.Serialization;
 
 namespace ReplicatedState.Generators.Tests;
 
@@ -12,6 +11,7 @@ public sealed class DeclaredUnionTests
     [InlineData("Pet", "default", "")]
     [InlineData("Pet", "new Cat(9)", "Cat { Lives = 9 }")]
     [InlineData("Pet?", "null", "none")]
+    [InlineData("Pet?", "default(Pet)", "")]
     [InlineData("Pet?", "new Pet(\"Rex\")", "Rex")]
     public void The_state_keeps_a_union_of_this_project_or_another(string type, string value, string restored)
     {
@@ -20,24 +20,15 @@ public sealed class DeclaredUnionTests
     }
 
     [Fact]
-    public void A_default_union_in_a_nullable_is_noted_as_changed_by_a_restore()
-    {
-        InexactValues.Take();
-
-        Assert.Equal("InvalidOperationException: the hashes of the state differ", Trial.Run(Machine("Pet?", "default(Pet)") + Pets));
-        Assert.Contains("default union", InexactValues.Take(), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void A_class_that_derives_from_a_case_is_not_written_as_that_case() =>
         Assert.StartsWith("NotSupportedException: A Lion stands", Trial.Run(Machine("Pet", "new Lion()") + Pets), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("9201C0", "nil stands where a Pet is required")]
+    [InlineData("920190", "accepted")]
     [InlineData("92019201C0", "nil stands where a String is required")]
     [InlineData("92019202C0", "Pet has no case with the number 2")]
-    public void A_caller_must_send_a_value_of_a_case(string call, string refusal) => Assert.EndsWith(
-        refusal,
+    public void A_caller_may_send_the_default_union_but_no_invalid_case(string call, string outcome) => Assert.EndsWith(
+        outcome,
         Trial.Run($$"""
             {{Pets}}
             [ReplicatedStateMachine("m")] public sealed partial class M { [Command(Id = 1)] public void Adopt(Pet pet) { } }
@@ -50,6 +41,31 @@ public sealed class DeclaredUnionTests
                 }
             }
             """),
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("{}", "920190 null")]
+    [InlineData("""{"pets": {"$type": "List<int>", "$value": [1]}}""", """920192009101 {"$type":"List\u003Cint\u003E","$value":[1]}""")]
+    [InlineData("""{"pets": {"$value": [1]}}""", "has no \"$type\", and must be an object, Pets, with \"$type\", one of \"List<int>\".")]
+    public void JSON_may_omit_an_optional_union_and_shows_the_default_one_as_null(string json, string outcome) => Assert.EndsWith(
+        outcome,
+        Trial.Run($$""""
+            public union Pets(List<int>);
+            [ReplicatedStateMachine("m")] public sealed partial class M { [Command(Id = 1)] public Pets Do(Pets pets = default) => pets; }
+            public static class Trial
+            {
+                public static string Run()
+                {
+                    var call = StateMachineDefinition.Of<M>().Json.Command("Do");
+                    var bytes = new System.Buffers.ArrayBufferWriter<byte>();
+                    call.Write(System.Text.Json.JsonElement.Parse("""{{json}}"""), bytes);
+                    var text = new System.IO.MemoryStream();
+                    using (var writer = new System.Text.Json.Utf8JsonWriter(text))
+                        call.WriteResult(new(bytes.WrittenMemory[2..]), writer); // the argument, which the command returns
+                    return $"{Convert.ToHexString(bytes.WrittenSpan)} {System.Text.Encoding.UTF8.GetString(text.ToArray())}";
+                }
+            }
+            """"),
         StringComparison.Ordinal);
 
     [Fact]

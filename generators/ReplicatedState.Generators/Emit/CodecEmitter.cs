@@ -106,8 +106,6 @@ internal static class CodecEmitter
         {
             if (codecs[underlying].Shape == TypeShape.ImmutableArray)
                 code.Line("if (value is { IsDefault: true })", $"{ValueFormat}.NoteDefaultArray();");
-            if (codecs[underlying].IsDeclaredUnion)
-                code.Line("if (value.HasValue && value.GetValueOrDefault().Value is null)", $"{ValueFormat}.NoteEmptyUnion();");
 
             // A pattern would look into a union.
             code.Line("if (value.HasValue)", codecs.Write(underlying, "value.GetValueOrDefault()"));

@@ -11,7 +11,10 @@ internal static class UnionCodecEmitter
     {
         using (CodecEmitter.OpenWrite(code, type))
         {
-            CodecEmitter.WriteNil(code, $"{Held(type)} is null");
+            if (type.IsDeclaredUnion)
+                WriteEmpty(code, type);
+            else
+                CodecEmitter.WriteNil(code);
             EmitSwitch(code, type, codecs, static (code, calls, number, use) =>
             {
                 code.Line("writer.WriteArrayHeader(2);");
@@ -22,9 +25,10 @@ internal static class UnionCodecEmitter
 
         using (CodecEmitter.OpenRead(code, type))
         {
-            code.Line(
-                "if (reader.TryReadNil())",
-                type.IsDeclaredUnion ? $"return {ValueFormat}.EmptyUnion<{type.TypeName}>(origin);" : "return null;");
+            if (type.IsDeclaredUnion)
+                code.Line($"if ({ValueFormat}.TryReadEmptyUnion(ref reader))", "return default;");
+            else
+                code.Line("if (reader.TryReadNil())", "return null;");
             code.Separate();
             code.Line($"{ValueFormat}.ReadTupleHeader(ref reader, 2);");
             code.Line("int number = reader.ReadInt32();");
@@ -66,6 +70,18 @@ internal static class UnionCodecEmitter
 
     /// <summary>The expression for the value of the case, which is null if there is none.</summary>
     public static string Held(TypeModel type) => type.IsDeclaredUnion ? "value.Value" : "value";
+
+    /// <summary>A default union is <c>[]</c>, because nil is the null of a nullable one.</summary>
+    private static void WriteEmpty(CodeWriter code, TypeModel type)
+    {
+        using (code.Open($"if ({Held(type)} is null)"))
+        {
+            code.Line("writer.WriteArrayHeader(0);");
+            code.Line("return;");
+        }
+
+        code.Separate();
+    }
 
     /// <summary>One case may derive from another, so the exact type decides.</summary>
     private static string ExactPattern(TypeModel alternative) =>

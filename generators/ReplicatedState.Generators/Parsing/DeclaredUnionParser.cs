@@ -50,12 +50,14 @@ internal static class DeclaredUnionParser
             || !type.GetMembers("Value").Any(static member => member is IPropertySymbol { DeclaredAccessibility: Accessibility.Public }))
             return "is a union with storage of its own; declare it with 'union', or give it a [MessagePackFormatter]";
 
-        // The cases of a union don't show that its constructors take null.
-        if (type.InstanceConstructors.SelectMany(static constructor => constructor.Parameters.Length == 1 ? constructor.Parameters : [])
-            .FirstOrDefault(static parameter => parameter.Type.NullableAnnotation == NullableAnnotation.Annotated) is { } nullable)
-            return $"has the nullable case {nullable.Type.ToShortName().TrimEnd('?')}?; use {type.Name}?, or a case for no value";
-        return type.UnionCaseTypes
-            .SelectMany((one, place) => type.UnionCaseTypes.Skip(place + 1).Where(other => Overlap(one, other, compilation))
+        // UnionCaseTypes hides nullable cases, and type arguments that repeat a case.
+        ITypeSymbol[] cases = [.. type.InstanceConstructors
+            .Where(static constructor => constructor is { Parameters.Length: 1, DeclaredAccessibility: Accessibility.Public })
+            .Select(static constructor => constructor.Parameters[0].Type)];
+        if (cases.FirstOrDefault(static one => one.NullableAnnotation == NullableAnnotation.Annotated) is { } nullable)
+            return $"has the nullable case {nullable.ToShortName().TrimEnd('?')}?; use {type.Name}?, or a case for no value";
+        return cases
+            .SelectMany((one, place) => cases.Skip(place + 1).Where(other => Overlap(one, other, compilation))
                 .Select(other => $"has the cases {one.ToShortName()} and {other.ToShortName()}, and one value can be both; "
                     + "wrap one of them in a record"))
             .FirstOrDefault();

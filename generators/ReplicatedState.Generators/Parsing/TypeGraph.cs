@@ -60,12 +60,12 @@ internal static class TypeGraph
     }
 
     /// <summary>
-    /// Which decoders need the origin of the bytes. Depending on it, objects accept surplus members, and unions and references that aren't
-    /// nullable accept nil. A type that contains one of them passes the origin on.
+    /// Which decoders need the origin of the bytes. Depending on it, objects accept surplus members, and references that aren't nullable
+    /// accept nil. A type that contains one of them passes the origin on.
     /// </summary>
     private static bool[] DependenceOnOrigin(List<TypeModel> table)
     {
-        bool[] depends = [.. table.Select(static type => type.Shape == TypeShape.Object || type.IsDeclaredUnion)];
+        bool[] depends = [.. table.Select(static type => type.Shape == TypeShape.Object)];
         for (bool changed = true; changed;)
         {
             changed = false;

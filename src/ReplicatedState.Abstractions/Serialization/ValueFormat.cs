@@ -19,8 +19,8 @@ public static class ValueFormat
     public static T Required<T>(T? value, DecodeOrigin origin)
         where T : class
     {
-        if (value is null && IsFromCaller(origin))
-            throw Missing<T>();
+        if (value is null && origin is DecodeOrigin.Command or DecodeOrigin.FirstLevelCommand or DecodeOrigin.Query)
+            throw new MessagePackSerializationException($"nil stands where a {typeof(T).Name} is required");
         return value!;
     }
 
@@ -130,12 +130,9 @@ public static class ValueFormat
     public static void NoteDefaultArray() =>
         InexactValues.Note("an ImmutableArray<T>? with a default array, which would be restored as null");
 
-    /// <summary>Notes that a nullable holds a union without a value. Nil stands for both, so a restore changes it.</summary>
-    public static void NoteEmptyUnion() => InexactValues.Note("a nullable union with a default union, which would be restored as null");
-
-    /// <summary>Reads nil as a union without a value. Rejects it from a caller, because no pattern of a command expects it.</summary>
-    public static T EmptyUnion<T>(DecodeOrigin origin)
-        where T : struct => IsFromCaller(origin) ? throw Missing<T>() : default;
+    /// <summary>Reads a <c>union</c> without a value, the empty array, if that comes next.</summary>
+    public static bool TryReadEmptyUnion(ref MessagePackReader reader) =>
+        reader.NextCode == MessagePackCode.MinFixArray && reader.ReadArrayHeader() == 0;
 
     /// <summary>Creates the exception for writing a value whose type is no case of its union.</summary>
     public static NotSupportedException NoCase(object value, Type union) =>
@@ -159,9 +156,4 @@ public static class ValueFormat
         if (!added)
             throw new MessagePackSerializationException("a set holds an element twice");
     }
-
-    private static bool IsFromCaller(DecodeOrigin origin) =>
-        origin is DecodeOrigin.Command or DecodeOrigin.FirstLevelCommand or DecodeOrigin.Query;
-
-    private static MessagePackSerializationException Missing<T>() => new($"nil stands where a {typeof(T).Name} is required");
 }

@@ -142,7 +142,7 @@ public sealed class CompositeTests
         Assert.Equal("""{"$type":"Money","$value":[1,"EUR"]}""", passage.Echo("""{"$value": [1, "EUR"], "$type": "Money"}"""));
         Assert.Equal("""{"$type":10,"x":1,"y":2}""", passage.Echo("""{"$type": 10, "x": 1, "y": 2}"""));
         const string Expected = "must be an object, IShape, with \"$type\", one of \"Point\", \"Money\", 9, 10";
-        Assert.Equal($"$.value {Expected}, and is an object", passage.Refusal("""{"x": 1, "y": 2}"""));
+        Assert.Equal($"$.value has no \"$type\", and {Expected}", passage.Refusal("""{"x": 1, "y": 2}"""));
         foreach (string label in (string[])["\"Same\"", "8", "null"])
             Assert.Equal($"$.value has the \"$type\" {label}, and {Expected}", passage.Refusal($$"""{"$type": {{label}}, "x": 1}"""));
         Assert.Equal("$.value has '$type' twice", passage.Refusal("""{"$type": 0, "$type": 0, "x": 1, "y": 2}"""));

@@ -112,6 +112,9 @@ public sealed class RefusedTypeTests
         "public union Order(IList<int>, IReadOnlySet<int>);",
         "has the cases IList<int> and IReadOnlySet<int>, and one value can be both; wrap one of them in a record")]
     [InlineData(
+        "public union Order(Either<int, int>); public union Either<A, B>(A, B) where A : notnull where B : notnull;",
+        "has the case Either<int, int>, which has the cases int and int, and one value can be both; wrap one of them in a record")]
+    [InlineData(
         "public union Order(A, B); public record A; public record B : A;",
         "has the cases A and B, and one value can be both; wrap one of them in a record")]
     [InlineData(

@@ -15,7 +15,8 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
     private const string Content = "$value";
     private readonly string[] _labels = [.. cases.Select(one => LabelOf(one, cases))];
 
-    internal override string Expected => field ??= $"an object, {name}, with \"{Discriminator}\", one of {string.Join(", ", _labels)}";
+    internal override string Expected => field ??= $"an object, {name}, with \"{Discriminator}\", one of "
+        + string.Join(", ", _labels.Select((label, i) => label[0] == '"' ? $"\"{cases[i].Name}\"" : label));
 
     internal override string SchemaName => name;
 
@@ -30,8 +31,10 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
 
     internal override void Encode(JsonElement json, ref MessagePackWriter writer, JsonScope scope)
     {
-        if (json.ValueKind != JsonValueKind.Object || !JsonText.TryFind(json, Discriminator, out JsonElement label))
+        if (json.ValueKind != JsonValueKind.Object)
             throw scope.Mismatch(Expected, json);
+        if (!JsonText.TryFind(json, Discriminator, out JsonElement label))
+            throw scope.Refusal($"has no \"{Discriminator}\", and must be {Expected}");
         (int number, JsonTypeUse use) = Find(label)
             ?? throw scope.Refusal($"has the \"{Discriminator}\" {JsonScope.Describe(label)}, and must be {Expected}");
         writer.WriteArrayHeader(2);
@@ -44,7 +47,7 @@ internal sealed class UnionType(string name, (int Number, string Name, JsonTypeU
 
     internal override void Decode(ref MessagePackReader reader, Utf8JsonWriter json, JsonScope scope)
     {
-        if (reader.TryReadNil())
+        if (reader.TryReadNil() || ValueFormat.TryReadEmptyUnion(ref reader))
         {
             json.WriteNullValue();
             return;
