@@ -38,6 +38,9 @@ internal sealed class IndirectWrites(SourceValues source)
 
     private static bool IsState(ISymbol symbol) => symbol.HasAttribute(KnownNames.StateAttribute);
 
+    /// <summary>A copy of a union holds the same object.</summary>
+    private static bool IsShared(ITypeSymbol? type) => type is { IsReferenceType: true } or { IsUnion: true };
+
     private static bool IsIgnored(ISymbol member) =>
         member.HasAttribute(KnownNames.IgnoreMember) || member.HasAttribute(KnownNames.IgnoreDataMember);
 
@@ -51,9 +54,10 @@ internal sealed class IndirectWrites(SourceValues source)
                 {
                     // A change of a struct is one of a copy, or of the object that has the struct in a field.
                     IOperation? holder = changed;
-                    while (holder is IFieldReferenceOperation { Type.IsValueType: true } field && !IsIgnored(field.Field))
+                    while (holder is IFieldReferenceOperation { Type: { IsValueType: true, IsUnion: false } } field
+                        && !IsIgnored(field.Field))
                         holder = field.Instance;
-                    if (holder?.Type?.IsReferenceType == true && RootOf(holder, body, isElement: false, 0) is { } root)
+                    if (IsShared(holder?.Type) && RootOf(holder, body, isElement: false, 0) is { } root)
                         yield return (operation, body, root);
                 }
             }
@@ -83,7 +87,7 @@ internal sealed class IndirectWrites(SourceValues source)
             [Body.Unwrap(UnorderedSources.Source(call))], // an array that is converted to a span
         IInvocationOperation call => InputsChangedBy(ExtensionBlocks.Callee(call))
             .Select(input => Passed(call, input))
-            .Where(static passed => Body.Unwrap(passed)?.Type?.IsReferenceType == true),
+            .Where(static passed => IsShared(Body.Unwrap(passed)?.Type)),
         _ => [],
     };
 
@@ -112,6 +116,8 @@ internal sealed class IndirectWrites(SourceValues source)
         {
             IMemberReferenceOperation member when IsState(member.Member) => member.Member,
             IMemberReferenceOperation member when IsIgnored(member.Member) => null,
+            IPropertyReferenceOperation { Property: { Name: "Value", ContainingType.IsUnion: true } } held =>
+                Next(held.Instance, isElement),
             IPropertyReferenceOperation { Property.GetMethod: { } getter }
                 when !ObjectRoots.IsOfFramework(getter) && !Accessors.ReturnsItsField(getter) => // it may return a copy
                 source.ReturnedBy(getter)
@@ -126,6 +132,7 @@ internal sealed class IndirectWrites(SourceValues source)
             IConditionalAccessInstanceOperation instance => Next(MachineMembers.Accessed(instance), isElement),
             ILocalReferenceOperation { Local: { } local } when !body.IsAssigned(local) =>
                 body.ValueOf(local) is { } value ? Next(value, isElement)
+                : body.MatchOf(local) is { } tested ? Next(tested.Value, isElement || tested.IsPart)
                 : body.SourceOf(local) is IInstanceReferenceOperation ? null // a method of its own may hand out a new object
                 : Next(body.SourceOf(local), true),
             IParameterReferenceOperation { Parameter: { } parameter } when !body.IsAssigned(parameter) => parameter,

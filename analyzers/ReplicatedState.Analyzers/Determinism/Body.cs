@@ -11,6 +11,7 @@ internal sealed class Body
     private readonly Dictionary<ILocalSymbol, IOperation> _values = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<ILocalSymbol, IOperation> _sources = new(SymbolEqualityComparer.Default);
     private readonly Dictionary<ILocalSymbol, IOperation> _copied = new(SymbolEqualityComparer.Default);
+    private readonly Dictionary<ILocalSymbol, Matched> _matched = new(SymbolEqualityComparer.Default);
     private readonly HashSet<ISymbol> _sorted = new(SymbolEqualityComparer.Default);
     private readonly List<(ILocalSymbol Local, IOperation Assignment)> _copies = [];
     private readonly List<(ILocalSymbol Local, IOperation Assignment)> _created = [];
@@ -32,6 +33,10 @@ internal sealed class Body
                     break;
                 case IIsPatternOperation { Value: { } value, Pattern: { } pattern } when VariableOf(pattern) is ILocalSymbol matched:
                     _values[matched] = value;
+                    break;
+                case IPatternOperation pattern and not INegatedPatternOperation
+                    when VariableOf(pattern) is ILocalSymbol declared && Patterns.SourceOf(pattern) is { } tested:
+                    _matched[declared] = tested;
                     break;
                 case ISimpleAssignmentOperation { Target: ILocalReferenceOperation target } assignment:
                     _assigned.Add(target.Local);
@@ -76,6 +81,7 @@ internal sealed class Body
             if (!replaced.Contains(local) && ValueOf(local) is { } first)
                 _copied[local] = first;
             _values.Remove(local);
+            _matched.Remove(local);
         }
     }
 
@@ -103,6 +109,9 @@ internal sealed class Body
     /// <summary><see cref="ValueOf"/>, if it stands before the use. So a search ends in code that declares a variable by itself.</summary>
     public IOperation? EarlierValueOf(ILocalReferenceOperation use) =>
         ValueOf(use.Local) is { } value && value.Syntax.Span.End <= use.Syntax.SpanStart ? value : null;
+
+    /// <summary>What a pattern's variable is taken from. Only warnings may follow from it, so that released programs compile.</summary>
+    public Matched? MatchOf(ILocalSymbol local) => _matched.TryGetValue(local, out Matched tested) ? tested : null;
 
     /// <summary>Whether a variable or parameter gets another value after its first.</summary>
     public bool IsAssigned(ISymbol variable) => _assigned.Contains(variable);

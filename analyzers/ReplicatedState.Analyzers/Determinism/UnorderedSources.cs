@@ -109,6 +109,10 @@ internal static class UnorderedSources
         {
             case IParameterReferenceOperation or IDefaultValueOperation or ILiteralOperation:
                 return false;
+            case ILocalReferenceOperation local when body.MatchOf(local.Local) is { } tested:
+                return tested.IsPart || !IsHashTable(Body.Unwrap(tested.Value)?.Type)
+                    ? ObjectRoots.Of(tested.Value, body).Member is not null
+                    : IsUnordered(tested.Value, body, depth + 1);
             case ILocalReferenceOperation local:
                 return body.ValueOf(local.Local) is { } value
                     ? IsUnordered(value, body, depth + 1)

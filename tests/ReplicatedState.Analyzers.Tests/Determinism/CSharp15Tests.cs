@@ -9,7 +9,7 @@ public sealed class CSharp15Tests
         public sealed class Job { public int Id { get; set; } }
         public sealed record Missing;
         public sealed record Tagged(HashSet<string> Tags);
-        public union Slot(Job, Missing);
+        public union Slot(Job, Missing) { public void Bump() { if (Value is Job job) job.Id++; } }
         public union Labels(Tagged, HashSet<string>, Missing);
         public sealed class Stamps(int size) : List<long>(size + Environment.TickCount);
         internal static class Extensions
@@ -32,6 +32,7 @@ public sealed class CSharp15Tests
         """;
 
     private const string Keyed = "[State] private Dictionary<Job, int> _keyed = [with(ReferenceEqualityComparer.Instance)]; ";
+    private const string Labeled = "[State] private Labels _labels; ";
     private const string Slots = "[State] private Slot _open; [State] private Slot _done; ";
 
     [Theory]
@@ -78,8 +79,16 @@ public sealed class CSharp15Tests
     [InlineData("RSM1008", "[Command] public Labels Do() => ⟦_names⟧;")]
     [InlineData("RSM1008", "[Command] public Labels Do() => new Labels(⟦_names⟧);")]
     [InlineData("RSM1008", "[Command] public Labels Do() => new Tagged(⟦_names⟧);")]
-    [InlineData("RSM1008", "[State] private Labels _labels; [Command] public Labels Do() => ⟦_labels⟧;")]
-    public Task A_hazard_within_a_union_is_reported(string rule, string members) => FindsAsync(rule, members);
+    [InlineData("RSM1008", Labeled + "[Command] public Labels Do() => ⟦_labels⟧;")]
+    [InlineData("RSM2001", Slots + "[Query] public int Next() { switch (_open) { case Job job: ⟦job.Id⟧++; break; } return 0; }")]
+    [InlineData("RSM2001", Slots + "[Query] public int Next() => _open switch { Job job => ++⟦job.Id⟧, _ => 0 };")]
+    [InlineData("RSM2001", Slots + "[Query] public int Next() { ⟦_open.Bump()⟧; return 0; }")]
+    [InlineData("RSM2001", Labeled + "[Query] public bool Add() => _labels is Tagged(var tags) && ⟦tags.Add(\"a\")⟧;")]
+    [InlineData("RSM1008", Labeled + "[Command] public void Do() => _last = _labels is HashSet<string> set ? ⟦set⟧.First() : \"\";")]
+    [InlineData(
+        "RSM1008", Labeled + "[Command] public string Do() => _labels switch { Tagged { Tags: var tags } => ⟦tags⟧.First(), _ => \"\" };")]
+    [InlineData("RSM1008", "[Command] public string Do() => _names switch { { Count: > 0 } some => ⟦some⟧.First(), _ => \"\" };")]
+    public Task A_hazard_within_a_union_or_a_pattern_is_reported(string rule, string members) => FindsAsync(rule, members);
 
     [Theory]
     [InlineData("RSM1008", "[Command] public void Do() => _last = ⟦_names⟧[0];")]
@@ -112,6 +121,10 @@ public sealed class CSharp15Tests
     [InlineData(Slots + "[Command] public void Do() { _done = _open; _open = new Job(); if (_open is Job job) job.Id++; }")]
     [InlineData("[Command] public Slot Do(int id) => _jobs.TryGetValue(id, out Job? job) ? job : new Missing();")]
     [InlineData("[Command] public Labels Do() => new Missing();")]
+    [InlineData("[Command] public string Do(Labels labels) => labels switch { Tagged(var tags) => tags.First(), _ => \"\" };")]
+    [InlineData("[Query] public int Next(Slot slot) { slot.Bump(); return slot switch { Job job => ++job.Id, _ => 0 }; }")]
+    [InlineData("[Query] public int Rest() { switch (_words) { case [_, .. var rest]: rest[0] = \"\"; break; } return 0; }")]
+    [InlineData("[Query] public int Size() { switch (_list) { case { Count: var size }: return ++size; } return 0; }")]
     [InlineData("[Command] public void Do(byte[] bytes) => _count = new ReadOnlyMemoryStream(bytes).ReadByte();")]
     [InlineData("[Command] public void Do(byte[] bytes) => System.IO.Compression.ZstandardDecoder.TryDecompress(bytes, [], out _count);")]
     [InlineData("[Command] public void Do() { int[] keys = _jobs.Keys.ToArray(); _count = keys.Max() - _jobs.Keys.ToArray().Min(); }")]
