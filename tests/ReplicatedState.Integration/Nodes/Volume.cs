@@ -18,7 +18,8 @@ internal sealed partial class Volume : IDisposable
 
     private string Image => Path.Combine(_root, "image");
 
-    public void MountTmpfs() => Assert.SkipUnless(_isMounted = Run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", MountPoint), CannotMount);
+    public void MountTmpfs() =>
+        Assert.SkipUnless(_isMounted = Run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", MountPoint), CannotMount);
 
     public void MountExt4() => Assert.SkipUnless(Run("mkfs.ext4", "-q", "-b", "4096", Image, "128m") && MountImage(), CannotMount);
 

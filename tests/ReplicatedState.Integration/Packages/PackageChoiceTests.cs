@@ -121,6 +121,26 @@ public sealed class PackageChoiceTests(PackedFeed feed)
         Assert.Contains(" 0 Warning(s)", said, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("net10.0", "3.2.0", "ReplicatedState needs .NET 11")]
+    [InlineData("net11.0", "4.1.2", "ReplicatedState needs MessagePack 3, and the project has 4.1.2")]
+    public async Task The_build_names_an_unsupported_framework_or_MessagePack(string framework, string messagePack, string cause)
+    {
+        string directory = feed.NewDirectory($"unsupported-{framework}");
+        await WriteAsync(directory, "Doors", "Microsoft.NET.Sdk", "Library", Machine, $"""
+            <PackageReference Include="ReplicatedState.Abstractions" Version="{Build.Version}" />
+            <PackageReference Include="MessagePack" Version="{messagePack}" />
+            """);
+        string project = Path.Combine(directory, "Doors", "Doors.csproj");
+        File.WriteAllText(project, File.ReadAllText(project).Replace("net11.0", framework, StringComparison.Ordinal));
+
+        Exception failure =
+            await Assert.ThrowsAnyAsync<Exception>(() => new DotnetCommand(feed.Home).RunAsync(directory, "build", project));
+
+        Assert.Contains(cause, failure.Message, StringComparison.Ordinal);
+        Assert.Contains(" 1 Error(s)", failure.Message, StringComparison.Ordinal);
+    }
+
     private static async Task WriteAsync(string directory, string name, string sdk, string output, string source, string references)
     {
         string project = Path.Combine(directory, name);
