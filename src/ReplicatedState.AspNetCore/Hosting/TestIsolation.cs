@@ -21,10 +21,13 @@ namespace ReplicatedState.AspNetCore.Hosting;
 internal sealed class TestIsolation(IServer? server, string? program) : IDisposable
 {
     private const string TestServer = "Microsoft.AspNetCore.TestHost.TestServer";
-    private const string TestHost = "Microsoft.AspNetCore.TestHost";
     private const string TestRunner = "testhost";
     private const string DocumentTool = "GetDocument.Insider";
     private static readonly ConsensusOptions Defaults = new();
+
+    /// <summary>With these, a test project is its own program, and the entry assembly's name tells nothing.</summary>
+    private static readonly string[] TestLibraries = ["Microsoft.AspNetCore.TestHost", "Microsoft.Testing.Platform", "xunit.v3.core"];
+
     private string? _directory;
     private int _port;
 
@@ -42,7 +45,7 @@ internal sealed class TestIsolation(IServer? server, string? program) : IDisposa
         entry is not null
         && entry != application
         && loaded.Contains(application)
-        && (entry is DocumentTool or TestRunner || loaded.Contains(TestHost));
+        && (entry is DocumentTool or TestRunner || TestLibraries.Any(loaded.Contains));
 
     /// <summary>Replaces the port and the data directory where they have their default values.</summary>
     public void Apply(ConsensusOptions options)
