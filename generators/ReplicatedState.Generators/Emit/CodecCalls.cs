@@ -24,9 +24,9 @@ internal sealed class CodecCalls(MachineModel machine, string within = "", bool 
     /// <summary>Whether the code that reads such a value needs the origin of the bytes.</summary>
     public bool NeedsOrigin(TypeUse use) => this[use].DependsOnOrigin || (this[use].IsReference && !use.IsNullable);
 
-    /// <summary>Whether a command's arguments are decoded differently if it was logged at behaviour level 1.</summary>
+    /// <summary>Whether a command's arguments are decoded differently at some behaviour levels.</summary>
     public bool NeedsLevel(CallModel call) =>
-        call.IsCommand() && call.Parameters.Any(parameter => parameter.Type is { } use && this[use].DiffersAtFirstLevel);
+        call.IsCommand() && call.Parameters.Any(parameter => parameter.Type is { } use && this[use].DiffersByLevel);
 
     /// <summary>Whether a command has arguments that can be checked without a copy.</summary>
     public bool HasCheck(CallModel call) =>

@@ -112,9 +112,14 @@ internal static class CodecEmitter
             code.Line("else", "writer.WriteNil();");
         }
 
-        // A plain null would be converted to the underlying type, if that has a conversion from a reference type.
         using (OpenRead(code, type))
-            code.Line($"return reader.TryReadNil() ? default({type.TypeName}) : {codecs.Read(underlying, "origin")};");
+        {
+            // A plain null is converted to the underlying type, if that has a conversion for it. Entries below level 6 rely on that.
+            string read = codecs.Read(underlying, "origin");
+            if (type.ConvertsNull)
+                code.Line($"if ({ValueFormat}.ConvertsNull(origin))", $"return reader.TryReadNil() ? null! : {read};");
+            code.Line($"return reader.TryReadNil() ? default({type.TypeName}) : {read};");
+        }
     }
 
     private static void EmitTuple(CodeWriter code, TypeModel type, CodecCalls codecs)

@@ -17,9 +17,9 @@ internal static class DispatchEmitter
             EmitSwitch(code, machine, codecs, isCommand: true);
             EmitSwitch(code, machine, codecs, isCommand: false);
             PagedQueryEmitter.EmitDispatch(code, machine, codecs);
-            EmitValidate(code, machine, codecs, alsoAtFirstLevel: true);
+            EmitValidate(code, machine, codecs, takesOrigins: false);
             if (machine.Commands.Any(codecs.NeedsLevel))
-                EmitValidate(code, machine, codecs, alsoAtFirstLevel: false);
+                EmitValidate(code, machine, codecs, takesOrigins: true);
         }
     });
 
@@ -82,47 +82,58 @@ internal static class DispatchEmitter
         }
     }
 
-    private static void EmitValidate(CodeWriter code, MachineModel machine, CodecCalls codecs, bool alsoAtFirstLevel)
+    private static void EmitValidate(CodeWriter code, MachineModel machine, CodecCalls codecs, bool takesOrigins)
     {
-        string name = alsoAtFirstLevel ? "ValidateCommand" : "ValidateCommandAboveFirstLevel";
+        string origins = $"global::System.ReadOnlySpan<{DecodeOrigin}> origins";
         code.BeginContractMember();
-        using (code.Open($"static int global::ReplicatedState.IReplicatedStateMachine<{machine.FullName()}>.{name}(ref {Reader} command)"))
+        using (code.Open(
+            $"static int global::ReplicatedState.IReplicatedStateMachine<{machine.FullName()}>."
+            + (takesOrigins ? $"ValidateCommandAs(ref {Reader} command, scoped {origins})" : $"ValidateCommand(ref {Reader} command)")))
         {
+            if (!takesOrigins && machine.Commands.Any(codecs.NeedsLevel))
+            {
+                code.Line(
+                    $"{origins} = [{DecodeOrigin}.FirstLevelCommand, {DecodeOrigin}.CommandBeforeSixthLevel, {DecodeOrigin}.Command];");
+            }
+
             code.Line($"uint id = {CallFormat}.ReadHeader(ref command, out int argumentCount);");
             using (code.Open("switch (id)"))
             {
                 foreach (CallModel call in machine.Commands)
-                {
-                    string envelope = $"{machine.Wire()}.{call.Envelope()}";
-                    string check = codecs.HasCheck(call) ? ", onlyChecks: true" : "";
-                    if (alsoAtFirstLevel && codecs.NeedsLevel(call) && !call.IsRetired)
-                    {
-                        // The arguments must be readable at both behaviour levels, because either one may be in effect when the command is
-                        // executed.
-                        using (code.Open($"case {envelope}.Id:"))
-                        {
-                            code.Line($"{Reader} first = command;");
-                            code.Line($"{envelope}.Read(ref first, argumentCount, {DecodeOrigin}.FirstLevelCommand{check});");
-                            code.Line($"{envelope}.Read(ref command, argumentCount, {DecodeOrigin}.Command{check});");
-                            code.Line($"return {call.RequiredVersion()};");
-                        }
-
-                        continue;
-                    }
-
-                    code.Line($"case {envelope}.Id:");
-                    string origin = codecs.NeedsLevel(call) ? $", {DecodeOrigin}.Command" : "";
-                    code.Line($"    {envelope}.Read(ref command, argumentCount{origin}{check});");
-
-                    // A retired command is read too, because a replay must tell its own exception from one of the decoder.
-                    code.Line(call.IsRetired
-                        ? $"    throw {CallFormat}.ValidRetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});"
-                        : $"    return {call.RequiredVersion()};");
-                }
-
+                    EmitValidateCase(code, machine, call, codecs);
                 code.Line("default:");
                 code.Line($"    throw {CallFormat}.UnknownCommand({Quote(machine.Name)}, id);");
             }
         }
+    }
+
+    private static void EmitValidateCase(CodeWriter code, MachineModel machine, CallModel call, CodecCalls codecs)
+    {
+        string envelope = $"{machine.Wire()}.{call.Envelope()}";
+        string check = codecs.HasCheck(call) ? ", onlyChecks: true" : "";
+        string read = $"{envelope}.Read(ref command, argumentCount{(codecs.NeedsLevel(call) ? ", origins[^1]" : "")}{check});";
+        if (codecs.NeedsLevel(call) && !call.IsRetired)
+        {
+            using (code.Open($"case {envelope}.Id:"))
+            {
+                using (code.Open($"foreach ({DecodeOrigin} origin in origins[..^1])"))
+                {
+                    code.Line($"{Reader} copy = command;");
+                    code.Line($"{envelope}.Read(ref copy, argumentCount, origin{check});");
+                }
+
+                code.Line(read);
+                code.Line($"return {call.RequiredVersion()};");
+            }
+
+            return;
+        }
+
+        // A retired command is read too, because a replay must tell its own exception from one of the decoder.
+        code.Line($"case {envelope}.Id:");
+        code.Line($"    {read}");
+        code.Line(call.IsRetired
+            ? $"    throw {CallFormat}.ValidRetiredCommand({Quote(machine.Name)}, {Quote(call.Name)});"
+            : $"    return {call.RequiredVersion()};");
     }
 }

@@ -136,12 +136,12 @@ internal static class SnapshotEmitter
         }
     }
 
-    /// <summary>Whether the same bytes were restored to another state by migrations that were logged at behaviour level 1.</summary>
+    /// <summary>Whether the same bytes are restored to another state by migrations at some behaviour levels.</summary>
     private static bool NeedsLevel(MachineModel machine, CodecCalls codecs) =>
         machine.State
             .Any(member => member.Field.Length > 0 || member.IsRestoredLast || ReplacedCollectionEmitter.MayChangeComparer(member, codecs))
         || TypeGraph.Reached(machine.Types, machine.State.Select(static member => member.Type))
-            .Any(place => machine.Types[place].Creation is not null);
+            .Any(place => machine.Types[place] is { Creation: not null } or { ConvertsNull: true });
 
     private static void EmitCase(
         CodeWriter code, MachineModel machine, StateMemberModel member, string seen, string? last, CodecCalls codecs)

@@ -87,11 +87,11 @@ internal sealed record TypeModel
     /// <summary>Whether it is recursive or contains a recursive type, so that the code that writes it counts nesting levels.</summary>
     public bool CountsDepth { get; init; }
 
-    /// <summary>
-    /// Whether the same bytes were decoded to other values of this type, or of one that it contains, in commands that were logged at
-    /// behaviour level 1.
-    /// </summary>
-    public bool DiffersAtFirstLevel { get; init; }
+    /// <summary>Nullables: whether the underlying type converts implicitly from null. Decoders do that below behaviour level 6.</summary>
+    public bool ConvertsNull { get; init; }
+
+    /// <summary>Whether behaviour levels decode a command's bytes to different values of this type, or of one that it contains.</summary>
+    public bool DiffersByLevel { get; init; }
 
     /// <summary>Whether its decoder accepts different things depending on the origin of the bytes.</summary>
     public bool DependsOnOrigin { get; init; }

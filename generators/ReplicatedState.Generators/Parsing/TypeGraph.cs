@@ -8,16 +8,16 @@ namespace ReplicatedState.Generators.Parsing;
 /// <summary>Determines what follows for a type from the types that it contains.</summary>
 internal static class TypeGraph
 {
-    /// <summary>Sets the properties that describe recursion, dependence on the origin, and differences at behaviour level 1.</summary>
+    /// <summary>Sets the properties that describe recursion, dependence on the origin, and differences between behaviour levels.</summary>
     public static EquatableArray<TypeModel> Complete(List<TypeModel> table)
     {
         bool[] dependent = DependenceOnOrigin(table);
         for (int i = 0; i < table.Count; i++)
             table[i] = table[i] with { DependsOnOrigin = dependent[i], IsRecursive = Reaches(table, i, i) };
         bool[] counting = Closure(table, static type => type!.IsRecursive);
-        bool[] differing = Closure(table, static type => type!.Creation is { DiffersAtFirstLevel: true });
+        bool[] differing = Closure(table, static type => type!.ConvertsNull || type.Creation is { DiffersAtFirstLevel: true });
         for (int i = 0; i < table.Count; i++)
-            table[i] = table[i] with { CountsDepth = counting[i], DiffersAtFirstLevel = differing[i] };
+            table[i] = table[i] with { CountsDepth = counting[i], DiffersByLevel = differing[i] };
         return table.ToEquatableArray();
     }
 
@@ -60,12 +60,12 @@ internal static class TypeGraph
     }
 
     /// <summary>
-    /// Which decoders need the origin of the bytes. Depending on it, objects accept surplus members, and references that aren't nullable
-    /// accept nil. A type that contains one of them passes the origin on.
+    /// Which decoders need the origin of the bytes. Depending on it, objects accept surplus members, references that aren't nullable
+    /// accept nil, and nullables convert it. A type that contains one of them passes the origin on.
     /// </summary>
     private static bool[] DependenceOnOrigin(List<TypeModel> table)
     {
-        bool[] depends = [.. table.Select(static type => type.Shape == TypeShape.Object)];
+        bool[] depends = [.. table.Select(static type => type.Shape == TypeShape.Object || type.ConvertsNull)];
         for (bool changed = true; changed;)
         {
             changed = false;

@@ -176,7 +176,9 @@ internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilati
                     IsFlags = enumeration.HasAttribute("System.FlagsAttribute"),
                 };
             case INamedTypeSymbol { OriginalDefinition.SpecialType: SpecialType.System_Nullable_T } nullable:
-                return Generic(TypeShape.Nullable, "Nullable", null, out reason, nullable.TypeArguments[0]);
+                return Generic(TypeShape.Nullable, "Nullable", null, out reason, nullable.TypeArguments[0]) is { } model
+                    ? model with { ConvertsNull = NullConversion.Exists(nullable.TypeArguments[0], compilation) }
+                    : null;
             case INamedTypeSymbol { IsTupleType: true } tuple:
                 return Generic(
                     TypeShape.Tuple, "TupleOf", null, out reason, [.. tuple.TupleElements.Select(static element => element.Type)]);

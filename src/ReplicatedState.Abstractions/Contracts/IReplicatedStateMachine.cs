@@ -1,5 +1,6 @@
 using MessagePack;
 using ReplicatedState.Json;
+using ReplicatedState.Serialization;
 
 namespace ReplicatedState;
 
@@ -40,8 +41,10 @@ public interface IReplicatedStateMachine<TSelf> : IStateMachine
     static abstract int ValidateCommand(ref MessagePackReader command);
 
     /// <summary>
-    /// The same for a command that is never executed at behaviour level 1, which runs the setters of arguments in another order.
+    /// The same for only some behaviour levels, which decode a few types differently. The command must be readable with each of the
+    /// <paramref name="origins"/>, and a retired one with the last. There is at least one.
     /// </summary>
     /// <inheritdoc cref="ValidateCommand"/>
-    static virtual int ValidateCommandAboveFirstLevel(ref MessagePackReader command) => TSelf.ValidateCommand(ref command);
+    static virtual int ValidateCommandAs(ref MessagePackReader command, scoped ReadOnlySpan<DecodeOrigin> origins) =>
+        TSelf.ValidateCommand(ref command);
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using MessagePack;
 using ReplicatedState.Batches;
 using ReplicatedState.Json;
+using ReplicatedState.Serialization;
 
 namespace ReplicatedState;
 
@@ -11,7 +12,6 @@ public sealed class StateMachineDefinition
     private readonly Func<IStateMachine> _create;
     private readonly Func<IStateMachineChannel, object> _createClient;
     private readonly Validator _validateCommand;
-    private readonly Validator _validateAboveFirstLevel;
     private readonly Func<JsonCalls> _json;
 
     private StateMachineDefinition(
@@ -21,7 +21,6 @@ public sealed class StateMachineDefinition
         Func<IStateMachine> create,
         Func<IStateMachineChannel, object> createClient,
         Validator validateCommand,
-        Validator validateAboveFirstLevel,
         Func<JsonCalls> json)
     {
         Manifest = manifest;
@@ -30,11 +29,10 @@ public sealed class StateMachineDefinition
         _create = create;
         _createClient = createClient;
         _validateCommand = validateCommand;
-        _validateAboveFirstLevel = validateAboveFirstLevel;
         _json = json;
     }
 
-    private delegate int Validator(ref MessagePackReader reader);
+    private delegate int Validator(ref MessagePackReader reader, scoped ReadOnlySpan<DecodeOrigin> origins);
 
     /// <summary>The names, ids and versions of everything that the machine declares.</summary>
     public StateMachineManifest Manifest { get; }
@@ -57,8 +55,7 @@ public sealed class StateMachineDefinition
             TMachine.ClientType,
             TMachine.Create,
             TMachine.CreateClient,
-            TMachine.ValidateCommand,
-            TMachine.ValidateCommandAboveFirstLevel,
+            TMachine.ValidateCommandAs,
             static () => TMachine.Json);
 
     /// <summary>Creates a machine in its initial state.</summary>
@@ -76,11 +73,14 @@ public sealed class StateMachineDefinition
     public int ValidateCommand(in ReadOnlySequence<byte> command) => ValidateCommand(command, BehaviorLevels.Oldest);
 
     /// <summary>Decodes a command that will be executed at this behaviour level, or a later one.</summary>
-    internal int ValidateCommand(in ReadOnlySequence<byte> command, int behaviorLevel)
+    internal int ValidateCommand(in ReadOnlySequence<byte> command, int behaviorLevel) =>
+        ValidateCommand(command, LevelOrigins.ForAdmission(behaviorLevel));
+
+    /// <summary>Decodes a command with each of the origins.</summary>
+    internal int ValidateCommand(in ReadOnlySequence<byte> command, ReadOnlySpan<DecodeOrigin> origins)
     {
-        Validator validate = behaviorLevel >= BehaviorLevels.CheckedTimers ? _validateAboveFirstLevel : _validateCommand;
         var reader = new MessagePackReader(command);
-        int since = BatchFormat.IsBatch(reader) ? ValidateBatch(ref reader, validate) : validate(ref reader);
+        int since = BatchFormat.IsBatch(reader) ? ValidateBatch(ref reader, origins) : _validateCommand(ref reader, origins);
         if (!reader.End)
             throw new InvalidCommandException($"{reader.Sequence.Slice(reader.Position).Length} bytes follow the command.");
         return since;
@@ -96,7 +96,7 @@ public sealed class StateMachineDefinition
             return false;
         try
         {
-            ValidateCommand(command, behaviorLevel);
+            ValidateCommand(command, LevelOrigins.ForExecution(behaviorLevel));
             return true;
         }
         catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)
@@ -106,7 +106,7 @@ public sealed class StateMachineDefinition
     }
 
     /// <summary>One invalid command makes the whole batch invalid.</summary>
-    private static int ValidateBatch(ref MessagePackReader reader, Validator validate)
+    private int ValidateBatch(ref MessagePackReader reader, scoped ReadOnlySpan<DecodeOrigin> origins)
     {
         int since = 0;
         int count = BatchFormat.ReadHeader(ref reader);
@@ -116,7 +116,7 @@ public sealed class StateMachineDefinition
             {
                 BatchFormat.CheckCommand(reader);
                 MessagePackReader start = reader.CreatePeekReader();
-                since = Math.Max(since, validate(ref reader));
+                since = Math.Max(since, _validateCommand(ref reader, origins));
                 BatchFormat.CheckEnd(start, reader.Consumed);
             }
             catch (InvalidCommandException error)

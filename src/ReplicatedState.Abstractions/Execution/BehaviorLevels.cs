@@ -40,6 +40,12 @@ internal static class BehaviorLevels
     /// <summary>Random numbers and GUIDs depend on the term too, because a forced recovery reuses the indexes of lost entries.</summary>
     public const int TermInSeed = 5;
 
+    /// <summary>
+    /// A null of <c>T?</c> stays null in arguments and migrations, even if <c>T</c> converts implicitly from null, as
+    /// <see cref="ReadOnlyMemory{T}"/> does.
+    /// </summary>
+    public const int NullsKept = 6;
+
     /// <summary>The newest level that this build supports.</summary>
-    public const int Newest = TermInSeed;
+    public const int Newest = NullsKept;
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ReplicatedState.Serialization;
 
 namespace ReplicatedState;
 
@@ -159,7 +160,7 @@ public sealed class CommandContext
     {
         try
         {
-            definition.ValidateCommand(new ReadOnlySequence<byte>(command.Bytes), BehaviorLevel);
+            definition.ValidateCommand(new ReadOnlySequence<byte>(command.Bytes), LevelOrigins.ForExecution(BehaviorLevel));
         }
         catch (Exception error) when (error is InvalidCommandException or UnknownCommandException)
         {

@@ -34,7 +34,7 @@ public static class CallFormat
     public static DecodeOrigin OriginOf(CommandContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        return context.BehaviorLevel == 1 ? DecodeOrigin.FirstLevelCommand : DecodeOrigin.Command;
+        return LevelOrigins.OfCommand(context.BehaviorLevel);
     }
 
     /// <summary>Skips the arguments that a newer client sends to a query and this version doesn't know.</summary>

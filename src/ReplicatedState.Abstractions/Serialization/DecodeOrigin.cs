@@ -31,4 +31,16 @@ public enum DecodeOrigin
     /// that executed it first.
     /// </summary>
     FirstLevelSnapshot,
+
+    /// <summary>
+    /// The arguments of a command that is executed at behaviour levels 2 to 5. As <see cref="Command"/>, but a null of <c>T?</c> becomes a
+    /// value if <c>T</c> converts implicitly from null. Level 1 does that too.
+    /// </summary>
+    CommandBeforeSixthLevel,
+
+    /// <summary>
+    /// State that a migration at behaviour levels 2 to 5 reads. As <see cref="Snapshot"/>, with the conversion of
+    /// <see cref="CommandBeforeSixthLevel"/>.
+    /// </summary>
+    SnapshotBeforeSixthLevel,
 }

@@ -19,7 +19,8 @@ public static class ValueFormat
     public static T Required<T>(T? value, DecodeOrigin origin)
         where T : class
     {
-        if (value is null && origin is DecodeOrigin.Command or DecodeOrigin.FirstLevelCommand or DecodeOrigin.Query)
+        if (value is null && origin is DecodeOrigin.Command or DecodeOrigin.FirstLevelCommand or DecodeOrigin.CommandBeforeSixthLevel
+            or DecodeOrigin.Query)
             throw new MessagePackSerializationException($"nil stands where a {typeof(T).Name} is required");
         return value!;
     }
@@ -28,13 +29,21 @@ public static class ValueFormat
     /// Whether a machine wrote the bytes. Its objects are restored field by field. Objects from callers go through constructors and
     /// setters, which may reject them.
     /// </summary>
-    public static bool IsFromMachine(DecodeOrigin origin) => origin is DecodeOrigin.Snapshot or DecodeOrigin.Reply;
+    public static bool IsFromMachine(DecodeOrigin origin) =>
+        origin is DecodeOrigin.Snapshot or DecodeOrigin.SnapshotBeforeSixthLevel or DecodeOrigin.Reply;
 
     /// <summary>
     /// Whether the bytes belong to an entry that is executed at behaviour level 1, where constructors and setters ran again on finished
     /// values.
     /// </summary>
     public static bool IsOfFirstLevel(DecodeOrigin origin) => origin is DecodeOrigin.FirstLevelCommand or DecodeOrigin.FirstLevelSnapshot;
+
+    /// <summary>
+    /// Whether the bytes belong to an entry that is executed below behaviour level 6, where a null of <c>T?</c> goes through an implicit
+    /// conversion to <c>T</c>.
+    /// </summary>
+    public static bool ConvertsNull(DecodeOrigin origin) =>
+        IsOfFirstLevel(origin) || origin is DecodeOrigin.CommandBeforeSixthLevel or DecodeOrigin.SnapshotBeforeSixthLevel;
 
     /// <summary>Returns the initial capacity for a collection that claims <paramref name="count"/> elements.</summary>
     public static int Capacity(int count) => Math.Min(count, TrustedCapacityMax);

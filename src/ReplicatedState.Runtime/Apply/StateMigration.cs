@@ -37,8 +37,7 @@ internal static class StateMigration
         writer.Flush();
         IStateMachine copy = definition.Create();
         var reader = new MessagePackReader(heap?.Watch(bytes.AsSequence()) ?? bytes.AsSequence());
-        copy.ReadSnapshot(
-            ref reader, version, context.BehaviorLevel == BehaviorLevels.Oldest ? DecodeOrigin.FirstLevelSnapshot : DecodeOrigin.Snapshot);
+        copy.ReadSnapshot(ref reader, version, LevelOrigins.OfMigration(context.BehaviorLevel));
         return copy;
     }
 }

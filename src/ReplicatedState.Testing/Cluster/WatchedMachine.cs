@@ -25,7 +25,8 @@ internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<Watched
 
     public static int ValidateCommand(ref MessagePackReader command) => TMachine.ValidateCommand(ref command);
 
-    public static int ValidateCommandAboveFirstLevel(ref MessagePackReader command) => TMachine.ValidateCommandAboveFirstLevel(ref command);
+    public static int ValidateCommandAs(ref MessagePackReader command, scoped ReadOnlySpan<DecodeOrigin> origins) =>
+        TMachine.ValidateCommandAs(ref command, origins);
 
     void IStateMachine.Apply(ref MessagePackReader command, CommandContext context, ref MessagePackWriter reply)
     {

@@ -13,10 +13,14 @@ public sealed partial class Draws
     /// <summary>The last drawn number, so that replicas that draw different numbers get different states.</summary>
     [State] private Guid _last;
 
+    /// <summary>Replicas that decode a null differently get different states.</summary>
+    [State] private long _notes;
+
     /// <summary>Increments and returns the caller's count.</summary>
     [Command]
-    public long Count(string caller, CommandContext context)
+    public long Count(string caller, ReadOnlyMemory<byte>? note, CommandContext context)
     {
+        _notes += note.HasValue ? 1 : 0;
         _last = context.NewGuid();
         return _counts[caller] = _counts.GetValueOrDefault(caller) + 1;
     }

@@ -44,7 +44,7 @@ internal sealed class RollOutLoad(RollOutTrio nodes)
         IDrawsClient draws = RollOutTrio.DrawsOf(client);
         while (!_isOver)
         {
-            Assert.Equal(_counts[caller] + 1, await draws.CountAsync(NameOf(caller)));
+            Assert.Equal(_counts[caller] + 1, await draws.CountAsync(NameOf(caller), note: null));
             Volatile.Write(ref _counts[caller], _counts[caller] + 1);
             await CancelQueryAsync(draws, caller);
             await Task.Delay(PauseMs); // leaves processor time for the nodes that start

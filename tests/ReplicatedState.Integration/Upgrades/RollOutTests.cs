@@ -49,12 +49,12 @@ public sealed class RollOutTests(PackedFeed feed)
         }
 
         Assert.Equal("1 1", await LevelsAsync(nodes, node: 0));
-        Assert.Contains("Behaviour level 5 is in effect.", await nodes.AskAsync(1, "raise"), StringComparison.Ordinal);
+        Assert.Contains("Behaviour level 6 is in effect.", await nodes.AskAsync(1, "raise"), StringComparison.Ordinal);
         await load.GoesOnAsync(answers: 50);
         await load.EndAsync();
         for (int node = 0; node < 3; node++)
             await Eventually.HoldsAsync(
-                $"level 5 on node {node + 1}", async () => await LevelsAsync(nodes, node) == "5 5", () => nodes.Outputs);
+                $"level 6 on node {node + 1}", async () => await LevelsAsync(nodes, node) == "6 6", () => nodes.Outputs);
 
         await DrawUnbiasedBitsAsync(nodes);
         await nodes.AskAsync(2, "compare");
@@ -65,7 +65,7 @@ public sealed class RollOutTests(PackedFeed feed)
             "the release before to halt",
             async () =>
                 await nodes.StatusAsync(2, group: 1, "halted") is { } halted
-                && halted.Contains("machine version 1140850689 is in effect and this binary has version 1", StringComparison.Ordinal),
+                && halted.Contains("machine version 1157627905 is in effect and this binary has version 1", StringComparison.Ordinal),
             () => nodes.Outputs);
 
         // An operator's transfer to the halted node is refused, because it lags. It is the last resort of a leader that must hand over.
