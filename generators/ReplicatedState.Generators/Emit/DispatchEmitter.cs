@@ -118,6 +118,9 @@ internal static class DispatchEmitter
             {
                 using (code.Open($"foreach ({DecodeOrigin} origin in origins[..^1])"))
                 {
+                    // Without a converted null, that origin decodes as the last one does.
+                    if (!call.Parameters.Any(parameter => parameter.Type is { } use && codecs[use].HoldsConvertedNull))
+                        code.Line($"if (origin == {DecodeOrigin}.CommandBeforeSixthLevel)", "continue;");
                     code.Line($"{Reader} copy = command;");
                     code.Line($"{envelope}.Read(ref copy, argumentCount, origin{check});");
                 }

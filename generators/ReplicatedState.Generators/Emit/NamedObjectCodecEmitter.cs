@@ -74,8 +74,11 @@ internal static class NamedObjectCodecEmitter
         code.Separate();
         for (int i = 0; i < locals.Count; i++)
         {
+            string require = $"{NamedFormat}.RequireMember({seen[i]}, {display}, {Quote(type.Members[i].Key)});";
             if (type.Members[i] is { Role: not MemberRole.Assignment, DefaultValue: null })
-                code.Line($"{NamedFormat}.RequireMember({seen[i]}, {display}, {Quote(type.Members[i].Key)});");
+                code.Line(require);
+            else if (type.IsOnWire && type.Members[i].IsOptionalInit)
+                code.Line($"if ({ObjectCodecEmitter.IsForFirstRelease})", require);
         }
 
         if (type.Creation is not null)

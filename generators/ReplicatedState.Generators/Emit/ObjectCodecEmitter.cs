@@ -8,6 +8,9 @@ namespace ReplicatedState.Generators.Emit;
 /// <summary>Emits the codec of a record, struct or class: an array of its members.</summary>
 internal static class ObjectCodecEmitter
 {
+    /// <summary>An expression that is true if the decoder must reject what the first release can't decode.</summary>
+    public const string IsForFirstRelease = $"origin == {DecodeOrigin}.FirstReleaseCommand";
+
     public static void Emit(CodeWriter code, TypeModel type, CodecCalls codecs)
     {
         EmitWrite(code, type, codecs);
@@ -59,7 +62,7 @@ internal static class ObjectCodecEmitter
                 return;
             }
 
-            code.Line($"int count = {ValueFormat}.ReadMembersHeader(ref reader, {display}, required: {required});");
+            EmitReadHeader(code, type, required);
             List<string> locals = ReadIntoLocals(code, type, codecs, required);
             string created = Create(type, locals);
             bool isAssigned = type.Members.Any(static member => member.Role == MemberRole.Assignment);
@@ -85,9 +88,7 @@ internal static class ObjectCodecEmitter
     {
         string display = Quote(type.Identifier);
         bool hasOwnOrder = creation.OwnOrder.Count > 0;
-        code.Line(
-            $"int count = {ValueFormat}.ReadMembersHeader(ref reader, {display}, required: "
-            + $"{(hasOwnOrder ? System.Math.Min(required, creation.OwnOrder.Count) : required)});");
+        EmitReadHeader(code, type, hasOwnOrder ? System.Math.Min(required, creation.OwnOrder.Count) : required);
         var names = new LocalNames("reader", "origin", "count", "value", "whole", "logged", "isOwn");
         List<string> locals = [.. type.Members.Select(member => member.Role == MemberRole.Hole ? "" : names.Take(member.Name))];
         for (int i = 0; i < locals.Count; i++)
@@ -135,6 +136,13 @@ internal static class ObjectCodecEmitter
         string? Presence(int place) => place < required || type.Members[place].DefaultValue is not null ? null
             : hasOwnOrder && !creation.Computed.Contains(place) ? $"(isOwn || count > {place})"
             : $"count > {place}";
+    }
+
+    private static void EmitReadHeader(CodeWriter code, TypeModel type, int required)
+    {
+        int withInit = type.Members.ToList().FindLastIndex(static member => member.IsOptionalInit) + 1;
+        string count = type.IsOnWire && withInit > required ? $"{IsForFirstRelease} ? {withInit} : {required}" : $"{required}";
+        code.Line($"int count = {ValueFormat}.ReadMembersHeader(ref reader, {Quote(type.Identifier)}, required: {count});");
     }
 
     /// <summary>

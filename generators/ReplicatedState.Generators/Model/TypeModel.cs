@@ -90,7 +90,10 @@ internal sealed record TypeModel
     /// <summary>Nullables: whether the underlying type converts implicitly from null. Decoders do that below behaviour level 6.</summary>
     public bool ConvertsNull { get; init; }
 
-    /// <summary>Whether behaviour levels decode a command's bytes to different values of this type, or of one that it contains.</summary>
+    /// <summary>Whether it <see cref="ConvertsNull"/>, or contains a type that does.</summary>
+    public bool HoldsConvertedNull { get; init; }
+
+    /// <summary>Whether behaviour levels differ in how they decode a command's value of this type, or of one that it contains.</summary>
     public bool DiffersByLevel { get; init; }
 
     /// <summary>Whether its decoder accepts different things depending on the origin of the bytes.</summary>
@@ -145,6 +148,9 @@ internal sealed record MemberModel(
     string Key = "",
     bool IsRequired = false)
 {
+    /// <summary>Whether it is an init-only member that an encoding may lack. The first release requires it.</summary>
+    public bool IsOptionalInit => Role == MemberRole.Initializer && DefaultValue is not null;
+
     /// <summary>Whether its declaration gives it a value in every new object, so that JSON may omit it.</summary>
     public bool HasInitializer { get; init; }
 

@@ -15,9 +15,12 @@ internal static class TypeGraph
         for (int i = 0; i < table.Count; i++)
             table[i] = table[i] with { DependsOnOrigin = dependent[i], IsRecursive = Reaches(table, i, i) };
         bool[] counting = Closure(table, static type => type!.IsRecursive);
-        bool[] differing = Closure(table, static type => type!.ConvertsNull || type.Creation is { DiffersAtFirstLevel: true });
+        bool[] converting = Closure(table, static type => type!.ConvertsNull);
+        bool[] differing = Closure(table, static type => type!.ConvertsNull
+            || type.Creation is { DiffersAtFirstLevel: true }
+            || type.Members.Any(static member => member.IsOptionalInit));
         for (int i = 0; i < table.Count; i++)
-            table[i] = table[i] with { CountsDepth = counting[i], DiffersByLevel = differing[i] };
+            table[i] = table[i] with { CountsDepth = counting[i], HoldsConvertedNull = converting[i], DiffersByLevel = differing[i] };
         return table.ToEquatableArray();
     }
 

@@ -70,7 +70,7 @@ public sealed class StateMachineDefinition
     /// <exception cref="InvalidCommandException">
     /// The arguments can't be decoded, there are more than the command has parameters, or bytes follow the command.
     /// </exception>
-    public int ValidateCommand(in ReadOnlySequence<byte> command) => ValidateCommand(command, BehaviorLevels.Oldest);
+    public int ValidateCommand(in ReadOnlySequence<byte> command) => ValidateCommand(command, LevelOrigins.OfAllLevels);
 
     /// <summary>Decodes a command that will be executed at this behaviour level, or a later one.</summary>
     internal int ValidateCommand(in ReadOnlySequence<byte> command, int behaviorLevel) =>

@@ -43,4 +43,10 @@ public enum DecodeOrigin
     /// <see cref="CommandBeforeSixthLevel"/>.
     /// </summary>
     SnapshotBeforeSixthLevel,
+
+    /// <summary>
+    /// The arguments of a command that a leader checks at behaviour level 1. As <see cref="FirstLevelCommand"/>, but an object that lacks
+    /// an init-only member is rejected, because it would halt a replica of the first release.
+    /// </summary>
+    FirstReleaseCommand,
 }

@@ -19,8 +19,7 @@ public static class ValueFormat
     public static T Required<T>(T? value, DecodeOrigin origin)
         where T : class
     {
-        if (value is null && origin is DecodeOrigin.Command or DecodeOrigin.FirstLevelCommand or DecodeOrigin.CommandBeforeSixthLevel
-            or DecodeOrigin.Query)
+        if (value is null && !IsFromMachine(origin) && origin != DecodeOrigin.FirstLevelSnapshot)
             throw new MessagePackSerializationException($"nil stands where a {typeof(T).Name} is required");
         return value!;
     }
@@ -36,7 +35,8 @@ public static class ValueFormat
     /// Whether the bytes belong to an entry that is executed at behaviour level 1, where constructors and setters ran again on finished
     /// values.
     /// </summary>
-    public static bool IsOfFirstLevel(DecodeOrigin origin) => origin is DecodeOrigin.FirstLevelCommand or DecodeOrigin.FirstLevelSnapshot;
+    public static bool IsOfFirstLevel(DecodeOrigin origin) =>
+        origin is DecodeOrigin.FirstLevelCommand or DecodeOrigin.FirstReleaseCommand or DecodeOrigin.FirstLevelSnapshot;
 
     /// <summary>
     /// Whether the bytes belong to an entry that is executed below behaviour level 6, where a null of <c>T?</c> goes through an implicit

@@ -30,7 +30,7 @@ internal static class LibraryCodecs
         if (reader.TryReadNil())
             return null;
 
-        int count = global::ReplicatedState.Serialization.ValueFormat.ReadMembersHeader(ref reader, "Book", required: 1);
+        int count = global::ReplicatedState.Serialization.ValueFormat.ReadMembersHeader(ref reader, "Book", required: origin == global::ReplicatedState.Serialization.DecodeOrigin.FirstReleaseCommand ? 3 : 1);
         string title = global::ReplicatedState.Serialization.ValueFormat.Required(global::ReplicatedState.Serialization.ScalarFormat.ReadString(ref reader), origin);
         global::Demo.Lending.Genre genre = count > 1 ? (global::Demo.Lending.Genre)reader.ReadByte() : (global::Demo.Lending.Genre)(0);
         global::System.Collections.Generic.IReadOnlyList<string> tags = count > 2 ? global::ReplicatedState.Serialization.ValueFormat.Required(ReadIReadOnlyListOfString(ref reader, origin), origin) : [];

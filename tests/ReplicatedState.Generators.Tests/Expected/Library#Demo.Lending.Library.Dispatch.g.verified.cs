@@ -17,7 +17,7 @@ partial class Library : global::ReplicatedState.IReplicatedStateMachine<global::
         {
             case LibraryWire.AddCommand.Id:
             {
-                LibraryWire.AddCommand call = LibraryWire.AddCommand.Read(ref command, argumentCount);
+                LibraryWire.AddCommand call = LibraryWire.AddCommand.Read(ref command, argumentCount, global::ReplicatedState.Serialization.CallFormat.OriginOf(context));
                 this.Add(call.Book, call.Tags);
                 reply.WriteNil();
                 break;
@@ -25,7 +25,7 @@ partial class Library : global::ReplicatedState.IReplicatedStateMachine<global::
 
             case LibraryWire.AddAllCommand.Id:
             {
-                LibraryWire.AddAllCommand call = LibraryWire.AddAllCommand.Read(ref command, argumentCount);
+                LibraryWire.AddAllCommand call = LibraryWire.AddAllCommand.Read(ref command, argumentCount, global::ReplicatedState.Serialization.CallFormat.OriginOf(context));
                 int result = this.Add(call.Books);
                 reply.Write(result);
                 break;
@@ -108,15 +108,79 @@ partial class Library : global::ReplicatedState.IReplicatedStateMachine<global::
     [global::System.CodeDom.Compiler.GeneratedCode("ReplicatedState.Generators", "1")]
     static int global::ReplicatedState.IReplicatedStateMachine<global::Demo.Lending.Library>.ValidateCommand(ref global::MessagePack.MessagePackReader command)
     {
+        global::System.ReadOnlySpan<global::ReplicatedState.Serialization.DecodeOrigin> origins = [global::ReplicatedState.Serialization.DecodeOrigin.FirstLevelCommand, global::ReplicatedState.Serialization.DecodeOrigin.CommandBeforeSixthLevel, global::ReplicatedState.Serialization.DecodeOrigin.Command];
         uint id = global::ReplicatedState.Serialization.CallFormat.ReadHeader(ref command, out int argumentCount);
         switch (id)
         {
             case LibraryWire.AddCommand.Id:
-                LibraryWire.AddCommand.Read(ref command, argumentCount);
+            {
+                foreach (global::ReplicatedState.Serialization.DecodeOrigin origin in origins[..^1])
+                {
+                    if (origin == global::ReplicatedState.Serialization.DecodeOrigin.CommandBeforeSixthLevel)
+                        continue;
+                    global::MessagePack.MessagePackReader copy = command;
+                    LibraryWire.AddCommand.Read(ref copy, argumentCount, origin);
+                }
+                LibraryWire.AddCommand.Read(ref command, argumentCount, origins[^1]);
                 return 1;
+            }
             case LibraryWire.AddAllCommand.Id:
-                LibraryWire.AddAllCommand.Read(ref command, argumentCount);
+            {
+                foreach (global::ReplicatedState.Serialization.DecodeOrigin origin in origins[..^1])
+                {
+                    if (origin == global::ReplicatedState.Serialization.DecodeOrigin.CommandBeforeSixthLevel)
+                        continue;
+                    global::MessagePack.MessagePackReader copy = command;
+                    LibraryWire.AddAllCommand.Read(ref copy, argumentCount, origin);
+                }
+                LibraryWire.AddAllCommand.Read(ref command, argumentCount, origins[^1]);
                 return 3;
+            }
+            case LibraryWire.ArrangeCommand.Id:
+                LibraryWire.ArrangeCommand.Read(ref command, argumentCount);
+                return 1;
+            case LibraryWire.LendCommand.Id:
+                LibraryWire.LendCommand.Read(ref command, argumentCount, onlyChecks: true);
+                return 1;
+            case LibraryWire.WaitCommand.Id:
+                LibraryWire.WaitCommand.Read(ref command, argumentCount, onlyChecks: true);
+                return 1;
+            default:
+                throw global::ReplicatedState.Serialization.CallFormat.UnknownCommand("library", id);
+        }
+    }
+
+    /// <inheritdoc/>
+    [global::System.CodeDom.Compiler.GeneratedCode("ReplicatedState.Generators", "1")]
+    static int global::ReplicatedState.IReplicatedStateMachine<global::Demo.Lending.Library>.ValidateCommandAs(ref global::MessagePack.MessagePackReader command, scoped global::System.ReadOnlySpan<global::ReplicatedState.Serialization.DecodeOrigin> origins)
+    {
+        uint id = global::ReplicatedState.Serialization.CallFormat.ReadHeader(ref command, out int argumentCount);
+        switch (id)
+        {
+            case LibraryWire.AddCommand.Id:
+            {
+                foreach (global::ReplicatedState.Serialization.DecodeOrigin origin in origins[..^1])
+                {
+                    if (origin == global::ReplicatedState.Serialization.DecodeOrigin.CommandBeforeSixthLevel)
+                        continue;
+                    global::MessagePack.MessagePackReader copy = command;
+                    LibraryWire.AddCommand.Read(ref copy, argumentCount, origin);
+                }
+                LibraryWire.AddCommand.Read(ref command, argumentCount, origins[^1]);
+                return 1;
+            }
+            case LibraryWire.AddAllCommand.Id:
+            {
+                foreach (global::ReplicatedState.Serialization.DecodeOrigin origin in origins[..^1])
+                {
+                    if (origin == global::ReplicatedState.Serialization.DecodeOrigin.CommandBeforeSixthLevel)
+                        continue;
+                    global::MessagePack.MessagePackReader copy = command;
+                    LibraryWire.AddAllCommand.Read(ref copy, argumentCount, origin);
+                }
+                LibraryWire.AddAllCommand.Read(ref command, argumentCount, origins[^1]);
+                return 3;
+            }
             case LibraryWire.ArrangeCommand.Id:
                 LibraryWire.ArrangeCommand.Read(ref command, argumentCount);
                 return 1;

@@ -31,14 +31,13 @@ internal static class LibraryWire
             LibraryCodecs.WriteArrayOfString(ref writer, tags);
         }
 
-        internal static AddCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount)
+        internal static AddCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount, global::ReplicatedState.Serialization.DecodeOrigin origin)
         {
             if (argumentCount > 2)
                 throw global::ReplicatedState.Serialization.CallFormat.Surplus("the command 'Add'", 2, argumentCount);
             if (argumentCount < 2)
                 throw global::ReplicatedState.Serialization.CallFormat.TooFew("the command 'Add'", 2, argumentCount);
 
-            const global::ReplicatedState.Serialization.DecodeOrigin origin = global::ReplicatedState.Serialization.DecodeOrigin.Command;
             string argument = "book";
             try
             {
@@ -71,14 +70,13 @@ internal static class LibraryWire
             LibraryCodecs.WriteIReadOnlyListOfBook(ref writer, books);
         }
 
-        internal static AddAllCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount)
+        internal static AddAllCommand Read(ref global::MessagePack.MessagePackReader reader, int argumentCount, global::ReplicatedState.Serialization.DecodeOrigin origin)
         {
             if (argumentCount > 1)
                 throw global::ReplicatedState.Serialization.CallFormat.Surplus("the command 'AddAll'", 1, argumentCount);
             if (argumentCount < 1)
                 throw global::ReplicatedState.Serialization.CallFormat.TooFew("the command 'AddAll'", 1, argumentCount);
 
-            const global::ReplicatedState.Serialization.DecodeOrigin origin = global::ReplicatedState.Serialization.DecodeOrigin.Command;
             string argument = "books";
             try
             {

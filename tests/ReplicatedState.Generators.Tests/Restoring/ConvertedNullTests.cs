@@ -4,14 +4,15 @@ namespace ReplicatedState.Generators.Tests.Restoring;
 public sealed class ConvertedNullTests
 {
     private const string Text = "public readonly record struct T(string? Text)";
+    private const string FromArray = "public static implicit operator T(Array array) => default;";
 
     [Theory]
     [InlineData("global using T = System.ReadOnlyMemory<byte>;", "value")]
     [InlineData("global using T = System.Memory<byte>;", "value")]
     [InlineData(Text + "{ public static implicit operator T(string text) => new(text); }", "value")]
     [InlineData(Text + "{ public static implicit operator T(int? number) => default; }", "value")]
-    [InlineData(Text + "{ public static implicit operator T(string a) => default; public static implicit operator T(Array a) => default; }", "null")]
-    [InlineData(Text + "{ public static implicit operator T(byte[] a) => default; public static implicit operator T(Array a) => default; }", "value")]
+    [InlineData(Text + "{ public static implicit operator T(string text) => default; " + FromArray + " }", "null")]
+    [InlineData(Text + "{ public static implicit operator T(byte[] bytes) => default; " + FromArray + " }", "value")]
     [InlineData(Text + "{ public static implicit operator T(int number) => default; }", "null")]
     [InlineData(Text + "{ public static implicit operator string?(T value) => value.Text; }", "null")]
     [InlineData(Text + "{ public static explicit operator T(string text) => new(text); }", "null")]
