@@ -39,11 +39,11 @@ internal static class Compiler
     public static CSharpCompilation Of(string assembly, IEnumerable<SyntaxTree> sources, params MetadataReference[] more) =>
         CSharpCompilation.Create(assembly, sources, [.. References, .. more], Options);
 
-    /// <summary>The compilation with the generated code.</summary>
-    public static Compilation Generate(CSharpCompilation compilation)
+    /// <summary>The compilation with the code of a generator, by default that of this build.</summary>
+    public static Compilation Generate(CSharpCompilation compilation, IIncrementalGenerator? generator = null)
     {
         GeneratorDriver driver = CSharpGeneratorDriver.Create(
-            [new ReplicatedStateMachineGenerator().AsSourceGenerator()], parseOptions: ParseOptions);
+            [(generator ?? new ReplicatedStateMachineGenerator()).AsSourceGenerator()], parseOptions: ParseOptions);
         driver.RunGeneratorsAndUpdateCompilation(compilation, out Compilation output, out _);
         return output;
     }
