@@ -209,7 +209,7 @@ internal static class CollectionCodecEmitter
         code.Separate();
         string? comparer = ReadComparer(code, type, codecs);
         code.Line($"int count = reader.{readHeader}();");
-        if (type.IsRefilled && comparer == "comparer" && type.DependsOnOrigin)
+        if (type.IsRefilled && comparer == "comparer")
             code.Line($"if (into is not null && {ValueFormat}.IsOfFirstLevel(origin))", "comparer = null;");
         CollectionModel collection = type.Collection!;
         bool passesComparer = type.IsRefilled && collection.Refill == CollectionRefill.Comparers;

@@ -13,9 +13,16 @@ internal static class ReplacedCollectionEmitter
     public static bool NeedsNewMachine(StateMemberModel member, CodecCalls codecs) =>
         MayBeShared(member, codecs) || member.HasInitializer && (ChecksType(member, codecs) || MayChangeComparer(member, codecs));
 
-    /// <summary>Emits the code that precedes the writing of the member's value.</summary>
+    /// <summary>Whether <see cref="EmitWrite"/> emits code, which needs the origin.</summary>
+    public static bool IsChecked(StateMemberModel member, CodecCalls codecs) =>
+        ChecksType(member, codecs) || MayChangeComparer(member, codecs);
+
+    /// <summary>Emits the code that precedes the writing of the member's value. A migration at behaviour level 1 skips it.</summary>
     public static void EmitWrite(CodeWriter code, StateMemberModel member, CodecCalls codecs)
     {
+        if (!IsChecked(member, codecs))
+            return;
+        using CodeWriter.Block condition = code.Open($"if (!{ValueFormat}.IsOfFirstLevel(origin))");
         TypeModel type = codecs[member.Type];
         string value = $"this.{Escaped(member.Member)}";
         string first = member.HasInitializer ? $"SnapshotCodecs.New.{Escaped(member.Member)}" : "null";
@@ -70,7 +77,7 @@ internal static class ReplacedCollectionEmitter
         && (member.HasInitializer || CollectionCodecEmitter.IsListBehindInterface(type));
 
     /// <summary>Whether the snapshot may hold a comparer that isn't the initializer's.</summary>
-    public static bool MayChangeComparer(StateMemberModel member, CodecCalls codecs) =>
+    private static bool MayChangeComparer(StateMemberModel member, CodecCalls codecs) =>
         member is { Restore: StateRestore.RefillOrAssign, HasInitializer: true }
         && codecs[member.Type].Collection is { Comparer: not CollectionComparer.None };
 

@@ -24,8 +24,8 @@ internal static class SnapshotEmitter
 
     private static void EmitWrite(CodeWriter code, MachineModel machine, CodecCalls codecs)
     {
-        code.BeginContractMember();
-        using (code.Open($"void {Contract}.WriteSnapshot(ref {Writer} writer, int version)"))
+        bool needsLevel = machine.State.Any(member => ReplacedCollectionEmitter.IsChecked(member, codecs));
+        using (OpenMethod(code, "WriteSnapshot", Writer, "writer", needsLevel))
         {
             EmitCount(code, machine);
             foreach (StateMemberModel member in machine.State)
@@ -39,6 +39,18 @@ internal static class SnapshotEmitter
                 }
             }
         }
+    }
+
+    /// <summary>Opens a method of the contract. If it needs the level, the overload without an origin forwards to it.</summary>
+    private static CodeWriter.Block OpenMethod(CodeWriter code, string name, string type, string parameter, bool needsLevel)
+    {
+        string head = $"void {Contract}.{name}(ref {type} {parameter}, int version";
+        code.BeginContractMember();
+        if (!needsLevel)
+            return code.Open($"{head})");
+        code.Line($"{head}) => (({Contract})this).{name}(ref {parameter}, version, {DecodeOrigin}.Snapshot);");
+        code.BeginContractMember();
+        return code.Open($"{head}, {DecodeOrigin} origin)");
     }
 
     /// <summary>Opens the condition under which a member belongs to the state at <c>version</c>; null if it always does.</summary>
@@ -70,17 +82,8 @@ internal static class SnapshotEmitter
 
     private static void EmitRead(CodeWriter code, MachineModel machine, CodecCalls codecs)
     {
-        code.BeginContractMember();
         bool needsLevel = NeedsLevel(machine, codecs);
-        if (needsLevel)
-        {
-            code.Line(
-                $"void {Contract}.ReadSnapshot(ref {Reader} "
-                + $"reader, int version) => (({Contract})this).ReadSnapshot(ref reader, version, {DecodeOrigin}.Snapshot);");
-            code.BeginContractMember();
-        }
-
-        using (code.Open($"void {Contract}.ReadSnapshot(ref {Reader} reader, int version{(needsLevel ? $", {DecodeOrigin} origin" : "")})"))
+        using (OpenMethod(code, "ReadSnapshot", Reader, "reader", needsLevel))
         {
             string name = Quote(machine.Name);
             var names = new LocalNames("reader", "version", "origin", "count", "i", "key", "error");
@@ -138,8 +141,10 @@ internal static class SnapshotEmitter
 
     /// <summary>Whether the same bytes are restored to another state by migrations at some behaviour levels.</summary>
     private static bool NeedsLevel(MachineModel machine, CodecCalls codecs) =>
-        machine.State
-            .Any(member => member.Field.Length > 0 || member.IsRestoredLast || ReplacedCollectionEmitter.MayChangeComparer(member, codecs))
+        machine.State.Any(member => member.Field.Length > 0
+            || member.IsRestoredLast
+            || (member.Restore == StateRestore.RefillOrAssign
+                && codecs[member.Type].Collection is { Comparer: not CollectionComparer.None }))
         || TypeGraph.Reached(machine.Types, machine.State.Select(static member => member.Type))
             .Any(place => machine.Types[place] is { Creation: not null } or { ConvertsNull: true });
 

@@ -64,11 +64,17 @@ internal static class TypeGraph
 
     /// <summary>
     /// Which decoders need the origin of the bytes. Depending on it, objects accept surplus members, references that aren't nullable
-    /// accept nil, and nullables convert it. A type that contains one of them passes the origin on.
+    /// accept nil, nullables convert it, and refilled collections keep their comparer of text. A type that contains one of them passes the
+    /// origin on.
     /// </summary>
     private static bool[] DependenceOnOrigin(List<TypeModel> table)
     {
-        bool[] depends = [.. table.Select(static type => type.Shape == TypeShape.Object || type.ConvertsNull)];
+        bool[] depends =
+        [
+            .. table.Select(type => type is { Shape: TypeShape.Object } or { ConvertsNull: true }
+                || (type is { IsRefilled: true, IsOnWire: false, Collection.Comparer: not CollectionComparer.None }
+                    && Parts(type).Any(part => table[part.Type].Shape == TypeShape.String))),
+        ];
         for (bool changed = true; changed;)
         {
             changed = false;

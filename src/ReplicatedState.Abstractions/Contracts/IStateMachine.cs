@@ -46,8 +46,14 @@ public interface IStateMachine
     void WriteSnapshot(ref MessagePackWriter writer, int version);
 
     /// <summary>
-    /// Replaces all state members with the values that <see cref="WriteSnapshot"/> wrote while machine version <paramref name="version"/>
-    /// was in effect.
+    /// Writes the state for a migration that reads it with this origin. At behaviour level 1, a collection that a command has replaced is
+    /// written without its comparer and isn't checked, as on the replicas that executed the migration first.
+    /// </summary>
+    void WriteSnapshot(ref MessagePackWriter writer, int version, DecodeOrigin origin) => WriteSnapshot(ref writer, version);
+
+    /// <summary>
+    /// Replaces all state members with the values that <see cref="WriteSnapshot(ref MessagePackWriter, int)"/> wrote while machine
+    /// version <paramref name="version"/> was in effect.
     /// </summary>
     /// <remarks>
     /// Call it on a newly created machine: members that an older snapshot lacks keep their initial value. Discard the machine after an
@@ -58,7 +64,7 @@ public interface IStateMachine
 
     /// <summary>
     /// Reads state as <see cref="ReadSnapshot(ref MessagePackReader, int)"/> does, from another origin. A migration that is executed at
-    /// behavior level 1 must get the same state as on the replicas that executed it first.
+    /// an earlier behaviour level must get the same state as on the replicas that executed it first.
     /// </summary>
     /// <exception cref="InvalidSnapshotException">A key is unknown or missing, or a value can't be decoded.</exception>
     void ReadSnapshot(ref MessagePackReader reader, int version, DecodeOrigin origin) => ReadSnapshot(ref reader, version);

@@ -92,11 +92,24 @@ public sealed class StateMachineDefinition
     /// </summary>
     internal bool IsUnderstood(in ReadOnlySequence<byte> command, int behaviorLevel)
     {
-        if (behaviorLevel == BehaviorLevels.Oldest)
-            return false;
+        if (behaviorLevel < BehaviorLevels.NullsKept)
+            return behaviorLevel > BehaviorLevels.Oldest && IsDecodable(command, LevelOrigins.ForExecution(behaviorLevel));
+
+        // A timer may have been set at an earlier level. If only that one decodes it, it fails alike on all replicas.
+        foreach (DecodeOrigin origin in LevelOrigins.OfAllLevels)
+        {
+            if (IsDecodable(command, [origin]))
+                return true;
+        }
+
+        return false;
+    }
+
+    private bool IsDecodable(in ReadOnlySequence<byte> command, ReadOnlySpan<DecodeOrigin> origins)
+    {
         try
         {
-            ValidateCommand(command, LevelOrigins.ForExecution(behaviorLevel));
+            ValidateCommand(command, origins);
             return true;
         }
         catch (Exception exception) when (exception is InvalidCommandException or UnknownCommandException)

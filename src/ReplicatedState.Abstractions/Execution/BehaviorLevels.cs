@@ -42,7 +42,7 @@ internal static class BehaviorLevels
 
     /// <summary>
     /// A null of <c>T?</c> stays null in arguments and migrations, even if <c>T</c> converts implicitly from null, as
-    /// <see cref="ReadOnlyMemory{T}"/> does.
+    /// <see cref="ReadOnlyMemory{T}"/> does. A timer that only an earlier level can decode fails instead of halting the machine.
     /// </summary>
     public const int NullsKept = 6;
 

@@ -5,7 +5,7 @@ public enum DecodeOrigin
 {
     /// <summary>
     /// The arguments of a command. Nil is rejected for a non-null type. Unknown members and arguments are rejected too: a replica that
-    /// skips data which a newer one uses would diverge from it.
+    /// skips data which a newer one uses would diverge from it. Earlier behaviour levels have origins of their own for a few types.
     /// </summary>
     Command,
 

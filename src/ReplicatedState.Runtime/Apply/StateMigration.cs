@@ -33,11 +33,12 @@ internal static class StateMigration
         // An array would end at 2 GiB. The pieces don't return to their pool, because a formatter may keep the bytes that it has read.
         var bytes = new SnapshotBuffer(heap);
         var writer = new MessagePackWriter(bytes);
-        machine.WriteSnapshot(ref writer, version);
+        DecodeOrigin origin = LevelOrigins.OfMigration(context.BehaviorLevel);
+        machine.WriteSnapshot(ref writer, version, origin);
         writer.Flush();
         IStateMachine copy = definition.Create();
         var reader = new MessagePackReader(heap?.Watch(bytes.AsSequence()) ?? bytes.AsSequence());
-        copy.ReadSnapshot(ref reader, version, LevelOrigins.OfMigration(context.BehaviorLevel));
+        copy.ReadSnapshot(ref reader, version, origin);
         return copy;
     }
 }

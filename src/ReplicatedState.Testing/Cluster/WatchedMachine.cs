@@ -65,6 +65,9 @@ internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<Watched
 
     void IStateMachine.WriteSnapshot(ref MessagePackWriter writer, int version) => _machine.WriteSnapshot(ref writer, version);
 
+    void IStateMachine.WriteSnapshot(ref MessagePackWriter writer, int version, DecodeOrigin origin) =>
+        _machine.WriteSnapshot(ref writer, version, origin);
+
     void IStateMachine.ReadSnapshot(ref MessagePackReader reader, int version)
     {
         _machine.ReadSnapshot(ref reader, version);

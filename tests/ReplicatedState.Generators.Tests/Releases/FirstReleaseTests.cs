@@ -12,6 +12,8 @@ public sealed class FirstReleaseTests
 {
     private const int Mutations = 100;
     private const int TypesPerSeed = 100;
+    private const string AddAndIgnoreCase =
+        """$"{_a.Contains("eve")} {(_a = _a.ToHashSet(StringComparer.OrdinalIgnoreCase)).Add("EVE")}" """;
 
     private static readonly Idiom[] MoreIdioms =
     [
@@ -23,15 +25,18 @@ public sealed class FirstReleaseTests
             "new #(\"a\", \"b\")"),
     ];
 
-    /// <summary>
-    /// Without the members whose comparer a command changes: the first release restores them wrongly, and can't read how this build writes
-    /// them. A comparer that only looks different must not count as a change.
-    /// </summary>
-    private static readonly OwnMember[] StateMembers =
+    private static readonly OwnMember[] MoreMembers =
     [
-        .. OwnMember.All.Where(static member => !Regex.IsMatch(member.Play, @"\.To(Dictionary|HashSet|FrozenDictionary)\(|WithComparer")),
         new("[State] private HashSet<string> _a = new(StringComparer.Ordinal);", """$"{(_a = _a.ToHashSet()).Add(d.Text())}" """),
         new("[State] private HashSet<string> _a = [];", """$"{(_a = _a.ToHashSet(StringComparer.Ordinal)).Add(d.Text())}" """),
+        new("[State] private HashSet<string?> _a = [];", AddAndIgnoreCase),
+        new("[State] private HashSet<string?> _a;", AddAndIgnoreCase) { Constructor = "_a = [];" },
+        new("[State] private HashSet<string?> _a = null!;", "Grow(() => _a ??= []) + " + AddAndIgnoreCase),
+        new("[State] private ICollection<int> _a = new HashSet<int>();", """$"{(_a = [.. _a.Append(n).Distinct()]).Count}" """),
+        new("[State] private IReadOnlyList<int> _a = new List<int>();", """$"{(_a = _a.Append(n).ToArray()).Count}" """),
+        new(
+            "[State] private IDictionary<int, int> _a = new Dictionary<int, int>();",
+            """$"{_a.GetType().Name} {(_a = new SortedDictionary<int, int>(_a))[n] = n}" """),
     ];
 
     public static MatrixTheoryData<int, bool> Seeds => new(Enumerable.Range(1, 5), [false, true]);
@@ -51,10 +56,11 @@ public sealed class FirstReleaseTests
         common: "",
         library: null,
         [
-            .. StateMembers.Select(static (member, i) =>
+            .. OwnMember.All.Where(IsComparable).Concat(MoreMembers).Select(static (member, i) =>
                 new Subject($"Member{i}", "string", "string.Join(' ', Enumerable.Range(0, 20).Select(_ => Play(d, d.Number())))")
                 {
                     Shown = member.Declaration,
+                    ChangesComparer = Regex.IsMatch(member.Play, @"OrdinalIgnoreCase|WithComparer|\.ToDictionary\("),
                     Members = $$"""
                         {{member.Declaration}}
                         public Machine() { {{member.Constructor}} }
@@ -98,6 +104,12 @@ public sealed class FirstReleaseTests
         Assert.InRange(Compare(types, inAnotherProject).Length, 0, TypesPerSeed / 20);
     }
 
+    /// <summary>
+    /// Each restart of the first release makes a list of a set behind a read-only interface, so its own replicas differ. A migration of
+    /// this build keeps the set, because no snapshot could be taken of that list.
+    /// </summary>
+    private static bool IsComparable(OwnMember member) => !Regex.IsMatch(member.Declaration, @"IReadOnlyCollection<.*new HashSet<");
+
     private static Subject[] Compare(List<DrawnType> types, bool inAnotherProject)
     {
         string makers = string.Concat(types.Select(static type => $"public static {type.Use} {type.Name}(Draw d) => {type.Make};\n"));
@@ -120,7 +132,7 @@ public sealed class FirstReleaseTests
 
         // A shortened object of another project is read in the order that it had before it moved there. No client sends one otherwise.
         int mutations = library is null ? Mutations : 0;
-        string[] differences = [.. current.SelectMany(machine => Differences.Of(first[machine.Key], machine.Value, mutations)
+        string[] differences = [.. current.SelectMany(machine => Differences.Of(machine.Key, first[machine.Key], machine.Value, mutations)
             .Select(difference => $"{machine.Key.Shown.Trim()}\n  {difference}"))];
 
         Assert.True(differences.Length == 0, string.Join('\n', differences));

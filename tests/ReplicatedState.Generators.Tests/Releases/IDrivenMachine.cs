@@ -10,8 +10,11 @@ public interface IDrivenMachine
     /// <summary>Executes a command.</summary>
     Execution Execute(byte[] command);
 
+    /// <summary>Executes a command, copies the state as a migration does, and executes it again. Null if the copy fails.</summary>
+    Execution? ExecuteAroundMigration(byte[] command);
+
     /// <summary>The state hash after a restore, or the name of its exception.</summary>
-    string Restore(byte[] snapshot, bool forMigration);
+    string Restore(byte[] snapshot);
 }
 
 /// <summary>What a command left behind.</summary>

@@ -15,73 +15,6 @@ internal sealed class Release(IIncrementalGenerator generator, byte[]? abstracti
 {
     private const string Abstractions = "ReplicatedState.Abstractions";
 
-    /// <summary>Implements <see cref="IDrivenMachine"/>. The first release has no levels, so the parts for them are conditional.</summary>
-    private const string Driver = """
-        using System; using System.Buffers; using MessagePack; using ReplicatedState; using ReplicatedState.Generators.Tests.Releases;
-
-        public sealed class Driven<T> : IDrivenMachine where T : class, IReplicatedStateMachine<T>
-        {
-            public bool Admits(byte[] command)
-            {
-        #if LEVELS
-                return Try(() => CurrentLeader.CheckAtFirstLevel(StateMachineDefinition.Of<T>(), command)) is null;
-        #else
-                return Try(() => StateMachineDefinition.Of<T>().ValidateCommand(new ReadOnlySequence<byte>(command))) is null;
-        #endif
-            }
-
-            public Execution Execute(byte[] command)
-            {
-                T machine = T.Create();
-                var context = new CommandContext();
-                typeof(CommandContext).GetProperty("BehaviorLevel")?.SetValue(context, 1);
-                var reply = new ArrayBufferWriter<byte>();
-                var snapshot = new ArrayBufferWriter<byte>();
-                string? failure = Try(() =>
-                {
-                    var reader = new MessagePackReader(command);
-                    var writer = new MessagePackWriter(reply);
-                    machine.Apply(ref reader, context, ref writer);
-                    writer.Flush();
-                });
-                string? refusal = Try(() =>
-                {
-                    var writer = new MessagePackWriter(snapshot);
-                    machine.WriteSnapshot(ref writer, 1);
-                    writer.Flush();
-                });
-                return new(failure, reply.WrittenSpan.ToArray(), HashOf(machine), refusal is null ? snapshot.WrittenSpan.ToArray() : null);
-            }
-
-            public string Restore(byte[] snapshot, bool forMigration)
-            {
-                T machine = T.Create();
-                return Try(() =>
-                {
-                    var reader = new MessagePackReader(snapshot);
-        #if LEVELS
-                    if (forMigration)
-                        machine.ReadSnapshot(ref reader, 1, ReplicatedState.Serialization.DecodeOrigin.FirstLevelSnapshot);
-                    else
-        #endif
-                        machine.ReadSnapshot(ref reader, 1);
-                }) ?? HashOf(machine);
-            }
-
-            private static string HashOf(T machine)
-            {
-                string hash = "";
-                return Try(() => hash = $"{machine.ComputeStateHash(1):X32}") ?? hash;
-            }
-
-            private static string? Try(Action action)
-            {
-                try { action(); return null; }
-                catch (Exception error) { return error.GetType().Name; }
-            }
-        }
-        """;
-
     public static Release Current { get; } = new(new ReplicatedStateMachineGenerator(), abstractions: null);
 
     /// <summary>The release b74f02a, from its packages.</summary>
@@ -124,7 +57,7 @@ internal sealed class Release(IIncrementalGenerator generator, byte[]? abstracti
         CSharpCompilation source = Compiler.Of(
             "Machines",
             [
-                Compiler.Parse((abstractions is null ? "#define LEVELS\n" : "") + Driver, "Driver.cs"),
+                Compiler.Parse(abstractions is null ? DriverSource.OfThisBuild : DriverSource.OfFirstRelease, "Driver.cs"),
                 Compiler.Parse(Subject.Usings + common, "Common.cs"),
                 .. subjects.Select(static subject => Compiler.Parse(subject.Source, $"Types.Of{subject.Name}.cs")),
             ],

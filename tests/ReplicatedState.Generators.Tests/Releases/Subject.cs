@@ -18,6 +18,12 @@ internal sealed record Subject(string Name, string Type, string Make, string Dec
     /// <summary>Further members of the machine.</summary>
     public string Members { get; init; } = "";
 
+    /// <summary>
+    /// Whether a command changes the comparer of a member. The first release loses that change in a snapshot, and can't read how this
+    /// build writes it.
+    /// </summary>
+    public bool ChangesComparer { get; init; }
+
     public string Source => Usings + $$"""
         namespace Types.Of{{Name}};
 

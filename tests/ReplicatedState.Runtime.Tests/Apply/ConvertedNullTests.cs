@@ -50,6 +50,22 @@ public sealed class ConvertedNullTests
     public void A_command_is_scheduled_if_the_level_in_effect_decodes_it(int level, ReplyStatus status) =>
         Assert.Equal(status, At(level).CallOnce(AttachmentsCommands.SendLater().Bytes.ToArray())!.Status);
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    public void A_timer_that_only_its_earlier_level_decodes_fails_at_level_6(int level)
+    {
+        Replica replica = At(level);
+        replica.CallOnce(AttachmentsCommands.SendLater().Bytes.ToArray());
+        replica.Raise(new EffectiveVersion(1, BehaviorLevels.NullsKept));
+
+        replica.NowMs += 25 * 60 * Replica.MinuteMs;
+        replica.CallOnce(AttachmentsCommands.Put(null).Command.Bytes.ToArray());
+
+        Assert.Empty(replica.Halts);
+        Assert.Equal(ReplyStatus.Failed, Assert.Single(replica.Fired).Answer.Status);
+    }
+
     private static Replica At(int level) => new(definition: Definition, level: level);
 
     private static bool Admits(int level, MachineCommand command) =>
