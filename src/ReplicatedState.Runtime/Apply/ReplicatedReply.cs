@@ -33,7 +33,9 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
         int size = Varint.Write(room, (ulong)length);
         size += Encoding.UTF8.GetBytes(code, room[size..]);
         into.Advance(size);
-        Encoding.UTF8.GetBytes(message, into);
+
+        // The overload for a buffer writer converts long text in pieces, and throws if a piece ends within a surrogate pair.
+        into.Advance(Encoding.UTF8.GetBytes(message, into.GetSpan(Encoding.UTF8.GetByteCount(message))));
     }
 
     /// <summary>Writes the bytes of a failure: the exception's type, not its message, which varies with culture and runtime.</summary>

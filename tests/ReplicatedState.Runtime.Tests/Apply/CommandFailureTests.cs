@@ -1,4 +1,5 @@
 using System.Buffers;
+using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 
 namespace ReplicatedState.Runtime.Tests.Apply;
@@ -6,6 +7,17 @@ namespace ReplicatedState.Runtime.Tests.Apply;
 public sealed class CommandFailureTests
 {
     private readonly Replica _replica = new();
+
+    [Fact]
+    public void A_long_rejection_with_halves_of_surrogate_pairs_is_written_with_replacement_characters()
+    {
+        var bytes = new ArrayBufferWriter<byte>();
+
+        ReplicatedReply.WriteRejection(bytes, "code", "\ud800\0\n{0}" + new string('\udc00', 1_100_000));
+
+        string? message = new ReplicatedReply(ReplyStatus.Rejected, bytes.WrittenSpan).ToNodeReply(1, 1, localMessage: null).Message;
+        Assert.Equal("\ufffd\0\n{0}" + new string('\ufffd', 1_100_000), message);
+    }
 
     [Fact]
     public void An_exception_that_a_command_throws_is_its_replicated_result()
