@@ -41,7 +41,7 @@ internal static class NamedObjectCodecEmitter
     private static void EmitRead(CodeWriter code, TypeModel type, CodecCalls codecs)
     {
         string display = Quote(type.Identifier);
-        var names = new LocalNames("reader", "origin", "count", "value", "whole", "logged", "name", "i");
+        var names = new LocalNames("reader", "origin", "count", "value", "whole", "logged", "rebuilt", "refusal", "name", "i");
         List<string> locals = [.. type.Members.Select(member => names.Take(member.Name))];
         List<string> seen = [.. type.Members.Select(member => names.Take($"has{member.Name}"))];
         for (int i = 0; i < locals.Count; i++)

@@ -89,7 +89,7 @@ internal static class ObjectCodecEmitter
         string display = Quote(type.Identifier);
         bool hasOwnOrder = creation.OwnOrder.Count > 0;
         EmitReadHeader(code, type, hasOwnOrder ? System.Math.Min(required, creation.OwnOrder.Count) : required);
-        var names = new LocalNames("reader", "origin", "count", "value", "whole", "logged", "isOwn");
+        var names = new LocalNames("reader", "origin", "count", "value", "whole", "logged", "rebuilt", "refusal", "isOwn");
         List<string> locals = [.. type.Members.Select(member => member.Role == MemberRole.Hole ? "" : names.Take(member.Name))];
         for (int i = 0; i < locals.Count; i++)
         {

@@ -27,6 +27,13 @@ internal sealed class ObjectCreationEmitter(TypeModel type, IReadOnlyList<string
                 EmitFirstLevel(code);
         }
 
+        if (_creation.Rebuilding is { } rebuilding)
+        {
+            code.Separate();
+            using (code.Open($"if ({ValueFormat}.IsFromMachine(origin))"))
+                EmitRebuilding(code, rebuilding);
+        }
+
         if (_creation.IsComplete)
         {
             code.Separate();
@@ -47,9 +54,7 @@ internal sealed class ObjectCreationEmitter(TypeModel type, IReadOnlyList<string
         }
 
         code.Separate();
-        code.Line($"{type.TypeName} value = {Create(_creation.Arguments, _creation.Initializers)};");
-        foreach (int place in _creation.Assignments)
-            Conditional(code, place, $"value.{Escaped(type.Members[place].Name)} = {locals[place]};");
+        EmitCreation(code, "value", _creation);
         if ((!_creation.IsComplete || mayLack) && StoredMembers.Any(HasField))
         {
             using (code.Open($"if ({ValueFormat}.IsFromMachine(origin))"))
@@ -118,6 +123,27 @@ internal sealed class ObjectCreationEmitter(TypeModel type, IReadOnlyList<string
         foreach (int place in places.Where(place => type.Members[place].Role == MemberRole.Assignment))
             Conditional(code, place, $"logged.{Escaped(type.Members[place].Name)} = {locals[place]};");
         code.Line("return logged;");
+    }
+
+    /// <summary>Runs constructor and setters for the ignored members, and then gives the encoded ones their exact values.</summary>
+    private void EmitRebuilding(CodeWriter code, CreationModel rebuilding)
+    {
+        using (code.Open("try"))
+        {
+            EmitCreation(code, "rebuilt", rebuilding);
+            EmitFields(code, "rebuilt", isConditional: true);
+            code.Line("return rebuilt;");
+        }
+
+        using (code.Open($"catch (global::System.Exception refusal) when ({CallFormat}.IsDecodingError(refusal))"))
+            code.Line("// That code rejects what a command has made of the object. The encoded members are restored without it.");
+    }
+
+    private void EmitCreation(CodeWriter code, string variable, CreationModel creation)
+    {
+        code.Line($"{type.TypeName} {variable} = {Create(creation.Arguments, creation.Initializers)};");
+        foreach (int place in creation.Assignments)
+            Conditional(code, place, $"{variable}.{Escaped(type.Members[place].Name)} = {locals[place]};");
     }
 
     private string Create(IEnumerable<int> arguments, IEnumerable<int> initializers) =>

@@ -32,6 +32,12 @@ internal sealed record CreationModel
     /// <summary>Whether these are all fields of the type, so that no constructor has to run.</summary>
     public bool IsComplete { get; init; }
 
+    /// <summary>
+    /// How a restore first tries to create the object, if it would otherwise skip code that sets ignored members; else null. Only its
+    /// arguments, initializers and assignments count.
+    /// </summary>
+    public CreationModel? Rebuilding { get; init; }
+
     /// <summary>Whether the same bytes were decoded to another object in commands that were logged at behaviour level 1.</summary>
     public bool DiffersAtFirstLevel { get; init; }
 

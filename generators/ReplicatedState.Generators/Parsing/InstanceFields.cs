@@ -60,26 +60,6 @@ internal static class InstanceFields
         return fields;
     }
 
-    /// <summary>
-    /// Finds an ignored member of a base class that only a derived class assigns, in a constructor or a setter. A restore skips those.
-    /// Returns the end of a sentence that begins with the type; null if there is none.
-    /// </summary>
-    /// <remarks>A restore that ran them would give another state than the earlier builds beside it.</remarks>
-    public static string? LostOfBase(INamedTypeSymbol type, Compilation compilation)
-    {
-        var assigned = new HashSet<string>();
-        for (INamedTypeSymbol? declaring = type; declaring is { SpecialType: SpecialType.None }; declaring = declaring.BaseType)
-        {
-            if (Of(declaring, compilation)?.Where(static field => field.IsIgnored)
-                .Select(static field => field.Property ?? field.Name).FirstOrDefault(assigned.Contains) is { } name)
-                return $"loses '{name}' at every restart, because {declaring.ToShortName()} ignores it and a derived class sets it; "
-                    + "give it an initializer, so that the constructor runs";
-            assigned.UnionWith(AssignedIn(ConstructionOf(declaring.OriginalDefinition)));
-        }
-
-        return null;
-    }
-
     /// <summary>An ignored member that a constructor assigns, and no other code of its type; null if there is none.</summary>
     public static string? SetOnlyBy(IMethodSymbol constructor, Compilation compilation)
     {
@@ -161,7 +141,7 @@ internal static class InstanceFields
         return null;
     }
 
-    private static bool IsIgnored(ISymbol member) =>
+    public static bool IsIgnored(ISymbol member) =>
         member.HasAttribute(KnownNames.IgnoreMember)
         || member.HasAttribute(KnownNames.IgnoreDataMember)
         || member.HasAttribute("System.NonSerializedAttribute");

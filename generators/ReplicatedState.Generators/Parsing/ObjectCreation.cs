@@ -38,25 +38,32 @@ internal static class ObjectCreation
             && type.InstanceConstructors
                 .Any(candidate => candidate.Parameters.IsEmpty && types.Compilation.IsSymbolAccessibleWithin(candidate, types.Scope))
             && carried.All(place => MemberParser.RoleOf(slots[place]!, types) is not null);
-        if (needsNoArguments && InstanceFields.SetOnlyBy(constructor, types.Compilation) is { } skipped)
+        string? initialized = needsNoArguments ? IgnoredMembers.InitializedOnlyBy(constructor) : null;
+        if (needsNoArguments
+            && !types.IsInState
+            && (InstanceFields.SetOnlyBy(constructor, types.Compilation) ?? initialized) is { } skipped)
             types.Warn(
                 type,
-                $"loses '{skipped}' at every call and restart, because it is ignored, and the decoder skips the constructor that sets it; "
+                $"loses '{skipped}' as an argument, because it is ignored, and the decoder skips the constructor that sets it; "
                 + "mark that constructor [SerializationConstructor], or compute the value in a getter");
-        CreationModel creation = needsNoArguments
-            ? DistributeMembers(slots, carried, [], types)
-            : DistributeMembers(slots, carried, ArgumentsOf(members), types) with
-            {
-                Arguments = ArgumentsOf(members).ToEquatableArray(),
-            };
+        CreationModel withArguments = DistributeMembers(slots, carried, ArgumentsOf(members), types) with
+        {
+            Arguments = ArgumentsOf(members).ToEquatableArray(),
+        };
+        CreationModel creation = needsNoArguments ? DistributeMembers(slots, carried, [], types) : withArguments;
         EquatableArray<FieldModel> fields = slots
             .Select(slot => slot is null ? FieldModel.None : FieldOf(slot, types.Compilation))
             .ToEquatableArray();
+        bool isComplete = carried.All(place => fields[place].Name.Length > 0) && FieldCount(type, types.Compilation) == carried.Length;
+        IMethodSymbol[] skippedCode = isComplete
+            ? [constructor, .. slots.OfType<IPropertySymbol>().Select(static property => property.SetMethod).OfType<IMethodSymbol>()]
+            : needsNoArguments && !constructor.Parameters.IsEmpty ? [constructor] : [];
         return creation with
         {
+            Rebuilding = initialized is not null || IgnoredMembers.AreSetBy(skippedCode, types.Compilation) ? withArguments : null,
             Fields = fields,
             Computed = computed.ToEquatableArray(),
-            IsComplete = carried.All(place => fields[place].Name.Length > 0) && FieldCount(type, types.Compilation) == carried.Length,
+            IsComplete = isComplete,
             DiffersAtFirstLevel = !MatchesRoles(creation, members),
             OwnOrder = computed.Length == 0 || type.HasAttribute(KnownNames.MessagePackObject)
                 ? default

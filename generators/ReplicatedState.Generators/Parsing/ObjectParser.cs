@@ -128,8 +128,6 @@ internal static class ObjectParser
             is { } warning)
             types.Warn(type, warning);
         CreationModel? creation = ObjectCreation.Parse(type, slots, members, constructor, types);
-        if (creation is { IsComplete: true } && InstanceFields.LostOfBase(type, types.Compilation) is { } ofBase)
-            types.Warn(type, ofBase);
         if (!isNamed)
             RequireLeadingMembers(members);
         return new TypeModel

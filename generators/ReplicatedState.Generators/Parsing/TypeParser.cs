@@ -28,6 +28,9 @@ internal sealed class TypeParser(INamedTypeSymbol machine, Compilation compilati
 
     public Compilation Compilation => compilation;
 
+    /// <summary>Whether the types that are added belong only to the state.</summary>
+    public bool IsInState => _inState;
+
     /// <summary>False after a reference type without a nullable annotation was found.</summary>
     public bool IsNullableAware { get; private set; } = true;
 

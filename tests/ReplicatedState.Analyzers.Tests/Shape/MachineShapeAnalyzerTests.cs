@@ -271,16 +271,6 @@ public sealed class MachineShapeAnalyzerTests
         + "[IgnoreMember] private string? _text; public string Text() => _text ??= $\"{Id}\"; public void Renew() => _text = null; }");
 
     [Fact]
-    public Task RSM0024_an_ignored_member_that_only_a_derived_class_sets_is_reported() => ReportsAsync(
-        "RSM0024",
-        "Cube loses 'Volume' at every restart, because Item ignores it and a derived class sets it; "
-        + "give it an initializer, so that the constructor runs",
-        Head
-        + Command
-        + "[State] private Cube? ⟦_cube⟧; } public abstract class Item { [IgnoreMember] public int Volume { get; protected set; } } "
-        + "public sealed class Cube : Item { public Cube(int side) { Side = side; Volume = side * side; } public int Side { get; } }");
-
-    [Fact]
     public Task RSM0024_a_cache_of_the_base_class_that_a_setter_empties_is_not_reported() => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(),
         Head

@@ -55,16 +55,28 @@ public sealed class UnsavedFieldTests
     public Task An_ignored_member_that_only_a_skipped_constructor_sets_is_reported(string head) => Diagnosis.ReportsAsync(
         new MachineShapeAnalyzer(),
         "RSM0024",
-        "Thing loses 'Area' at every call and restart, because it is ignored, and the decoder skips the constructor that sets it; "
+        "Thing loses 'Area' as an argument, because it is ignored, and the decoder skips the constructor that sets it; "
         + "mark that constructor [SerializationConstructor], or compute the value in a getter",
-        $"{Head} {{ [State] private Thing? ⟦_thing⟧; [Command] public void Do() {{ }} }} public {head} {Square}");
+        $"{Head} {{ [Command] public void Do(Thing ⟦thing⟧) {{ }} }} public {head} {Square}");
+
+    [Fact]
+    public Task An_ignored_member_of_a_struct_whose_initializer_is_skipped_is_reported() => Diagnosis.FindsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        Head + " { [Command] public void Do(Thing ⟦thing⟧) { } } public struct Thing(int side) { "
+        + "public int Side { get; set; } = System.Math.Abs(side); [MessagePack.IgnoreMember] public int Area { get; } = side * side; }");
+
+    [Fact]
+    public Task A_skipped_constructor_is_not_reported_in_the_state_because_a_restore_runs_it() => Diagnosis.IsSilentAsync(
+        new MachineShapeAnalyzer(),
+        $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} public struct Thing {{ {Square}");
 
     [Theory]
     [InlineData("struct Thing { [SerializationConstructor]")]
     [InlineData("class Thing {")]
     [InlineData("class Thing { public Thing() => Area = 1;")]
     public Task An_ignored_member_that_the_decoder_s_constructor_sets_is_not_reported(string head) => Diagnosis.IsSilentAsync(
-        new MachineShapeAnalyzer(), $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} public {head} {Square}");
+        new MachineShapeAnalyzer(), $"{Head} {{ [Command] public void Do(Thing thing) {{ }} }} public {head} {Square}");
 
     [Fact]
     public Task A_partial_property_of_a_generic_type_is_reported() => Diagnosis.FindsAsync(
