@@ -27,22 +27,23 @@ internal sealed class ObjectCreationEmitter(TypeModel type, IReadOnlyList<string
                 EmitFirstLevel(code);
         }
 
+        string condition = string.Concat(StoredMembers
+            .Select(place => presence[place])
+            .Where(static present => present is not null)
+            .Distinct()
+            .Select(static present => $" && {present}"));
+        string ifWhole = $"if ({ValueFormat}.IsFromMachine(origin){condition})";
         if (_creation.Rebuilding is { } rebuilding)
         {
             code.Separate();
-            using (code.Open($"if ({ValueFormat}.IsFromMachine(origin))"))
+            using (code.Open(ifWhole))
                 EmitRebuilding(code, rebuilding);
         }
 
         if (_creation.IsComplete)
         {
             code.Separate();
-            string condition = string.Concat(StoredMembers
-                .Select(place => presence[place])
-                .Where(static present => present is not null)
-                .Distinct()
-                .Select(static present => $" && {present}"));
-            using (code.Open($"if ({ValueFormat}.IsFromMachine(origin){condition})"))
+            using (code.Open(ifWhole))
             {
                 code.Line(
                     type.IsReference
@@ -131,11 +132,11 @@ internal sealed class ObjectCreationEmitter(TypeModel type, IReadOnlyList<string
         using (code.Open("try"))
         {
             EmitCreation(code, "rebuilt", rebuilding);
-            EmitFields(code, "rebuilt", isConditional: true);
+            EmitFields(code, "rebuilt", isConditional: false);
             code.Line("return rebuilt;");
         }
 
-        using (code.Open($"catch (global::System.Exception refusal) when ({CallFormat}.IsDecodingError(refusal))"))
+        using (code.Open($"catch (global::System.Exception refusal) when ({ValueFormat}.IsRefusal(refusal))"))
             code.Line("// That code rejects what a command has made of the object. The encoded members are restored without it.");
     }
 

@@ -5,8 +5,8 @@ namespace ReplicatedState.Generators.Model;
 /// <see cref="TypeModel.Members"/>.
 /// </summary>
 /// <remarks>
-/// State and results are restored field by field, because the machine wrote them after that code had run. Values from a caller go through
-/// the constructor and the setters, which may reject them.
+/// State and results are restored field by field, because the machine wrote them after that code had run; but see
+/// <see cref="Rebuilding"/>. Values from a caller go through the constructor and the setters, which may reject them.
 /// </remarks>
 internal sealed record CreationModel
 {

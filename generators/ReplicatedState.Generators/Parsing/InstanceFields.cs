@@ -78,6 +78,19 @@ internal static class InstanceFields
             .FirstOrDefault();
     }
 
+    /// <summary>
+    /// An ignored member of a struct whose initializer this constructor runs, but <c>new()</c> doesn't; null if there is none.
+    /// </summary>
+    public static string? InitializedOnlyBy(IMethodSymbol constructor) =>
+        constructor is { Parameters.IsEmpty: false, ContainingType: { IsValueType: true } type }
+        && type.InstanceConstructors.Any(static other => other is { Parameters.IsEmpty: true, IsImplicitlyDeclared: true })
+            ? type.GetMembers()
+                .FirstOrDefault(static member => !member.IsStatic
+                    && IsIgnored(member)
+                    && MemberInitializer.Of(member) is { } value
+                    && !StateParser.IsNullOrDefault(value))?.Name
+            : null;
+
     private static IEnumerable<string> AssignedIn(IEnumerable<SyntaxNode> code) => code
         .SelectMany(static part => part.DescendantNodes().OfType<AssignmentExpressionSyntax>())
         .Where(static assignment => assignment.Parent is not InitializerExpressionSyntax

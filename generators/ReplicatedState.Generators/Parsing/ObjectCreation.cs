@@ -38,14 +38,6 @@ internal static class ObjectCreation
             && type.InstanceConstructors
                 .Any(candidate => candidate.Parameters.IsEmpty && types.Compilation.IsSymbolAccessibleWithin(candidate, types.Scope))
             && carried.All(place => MemberParser.RoleOf(slots[place]!, types) is not null);
-        string? initialized = needsNoArguments ? IgnoredMembers.InitializedOnlyBy(constructor) : null;
-        if (needsNoArguments
-            && !types.IsInState
-            && (InstanceFields.SetOnlyBy(constructor, types.Compilation) ?? initialized) is { } skipped)
-            types.Warn(
-                type,
-                $"loses '{skipped}' as an argument, because it is ignored, and the decoder skips the constructor that sets it; "
-                + "mark that constructor [SerializationConstructor], or compute the value in a getter");
         CreationModel withArguments = DistributeMembers(slots, carried, ArgumentsOf(members), types) with
         {
             Arguments = ArgumentsOf(members).ToEquatableArray(),
@@ -54,13 +46,13 @@ internal static class ObjectCreation
         EquatableArray<FieldModel> fields = slots
             .Select(slot => slot is null ? FieldModel.None : FieldOf(slot, types.Compilation))
             .ToEquatableArray();
-        bool isComplete = carried.All(place => fields[place].Name.Length > 0) && FieldCount(type, types.Compilation) == carried.Length;
-        IMethodSymbol[] skippedCode = isComplete
-            ? [constructor, .. slots.OfType<IPropertySymbol>().Select(static property => property.SetMethod).OfType<IMethodSymbol>()]
-            : needsNoArguments && !constructor.Parameters.IsEmpty ? [constructor] : [];
+        bool hasFields = carried.All(place => fields[place].Name.Length > 0);
+        bool isComplete = hasFields && FieldCount(type, types.Compilation) == carried.Length;
+        var skipped = new SkippedCode(constructor, slots, skipsConstructor: needsNoArguments, isComplete, types);
+        skipped.WarnOfArguments();
         return creation with
         {
-            Rebuilding = initialized is not null || IgnoredMembers.AreSetBy(skippedCode, types.Compilation) ? withArguments : null,
+            Rebuilding = skipped.RunsAtRestore(hasFields) ? withArguments : null,
             Fields = fields,
             Computed = computed.ToEquatableArray(),
             IsComplete = isComplete,

@@ -90,9 +90,9 @@ public sealed class StateMachineDefinition
     /// Whether a command can be decoded. If it can, the application's method threw one of this library's exceptions, which is a failure
     /// like any other. At behaviour level 1, both cases halt the machine.
     /// </summary>
-    internal bool IsUnderstood(in ReadOnlySequence<byte> command, int behaviorLevel)
+    internal bool IsUnderstood(in ReadOnlySequence<byte> command, int behaviorLevel, bool isTimer)
     {
-        if (behaviorLevel < BehaviorLevels.NullsKept)
+        if (!isTimer || behaviorLevel < BehaviorLevels.NullsKept)
             return behaviorLevel > BehaviorLevels.Oldest && IsDecodable(command, LevelOrigins.ForExecution(behaviorLevel));
 
         // A timer may have been set at an earlier level. If only that one decodes it, it fails alike on all replicas.

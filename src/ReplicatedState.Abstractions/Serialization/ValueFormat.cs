@@ -45,6 +45,11 @@ public static class ValueFormat
     public static bool ConvertsNull(DecodeOrigin origin) =>
         IsOfFirstLevel(origin) || origin is DecodeOrigin.CommandBeforeSixthLevel or DecodeOrigin.SnapshotBeforeSixthLevel;
 
+    /// <summary>Whether an exception of a constructor or setter is caused by the values, and not by the process that runs it.</summary>
+    public static bool IsRefusal(Exception error) => error is not (OutOfMemoryException or InsufficientExecutionStackException
+        or IOException or BadImageFormatException or TypeLoadException or TypeInitializationException or MemberAccessException
+        or ThreadInterruptedException or PlatformNotSupportedException);
+
     /// <summary>Returns the initial capacity for a collection that claims <paramref name="count"/> elements.</summary>
     public static int Capacity(int count) => Math.Min(count, TrustedCapacityMax);
 

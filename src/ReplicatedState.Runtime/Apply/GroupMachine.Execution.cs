@@ -113,11 +113,11 @@ public sealed partial class GroupMachine
             status = ReplyStatus.Rejected;
             ReplicatedReply.WriteRejection(Emptied(ref _reply), rejection.RejectionCode, rejection.Message);
         }
-        catch (UnknownCommandException exception) when (!IsUnderstood(command))
+        catch (UnknownCommandException exception) when (!IsUnderstood(command, timer))
         {
             return Halt(entry.Index, "this binary doesn't know its command; install a binary that does, and restart", exception);
         }
-        catch (Exception exception) when (exception is not InvalidCommandException || IsUnderstood(command))
+        catch (Exception exception) when (exception is not InvalidCommandException || IsUnderstood(command, timer))
         {
             if (ReplicaLocalFailure.Explains(exception, InEffect.Level))
                 return Halt(
@@ -134,7 +134,8 @@ public sealed partial class GroupMachine
         return true;
     }
 
-    private bool IsUnderstood(ReadOnlyMemory<byte> command) => _definition.IsUnderstood(new(command), InEffect.Level);
+    private bool IsUnderstood(ReadOnlyMemory<byte> command, TimerId? timer) =>
+        _definition.IsUnderstood(new(command), InEffect.Level, isTimer: timer is not null);
 
     /// <summary>
     /// Versions and levels only go up: an activation that was overtaken by a higher one does nothing, and one that raises only the level

@@ -49,7 +49,8 @@ internal sealed class WatchedMachine<TMachine> : IReplicatedStateMachine<Watched
             _machine.Apply(ref command, context, ref writer);
             writer.Flush();
         }
-        catch (Exception e) when (MachineReplica.IsFailure(e) || Definition.IsUnderstood(encoded, stamp.BehaviorLevel))
+        catch (Exception e) when (MachineReplica.IsFailure(e)
+            || Definition.IsUnderstood(encoded, stamp.BehaviorLevel, isTimer: stamp.Timer is not null))
         {
             run.OnExecuted(stamp, caller, encoded, MachineReplica.OfException(e), _machine);
             throw;

@@ -130,7 +130,8 @@ internal sealed class MachineReplica(StateMachineDefinition definition)
             writer.Flush();
             return new RecordedReply(ReplyStatus.Ok, null, null, body.WrittenMemory);
         }
-        catch (Exception e) when (IsFailure(e) || (isCommand && definition.IsUnderstood(new(call), _context.BehaviorLevel)))
+        catch (Exception e) when (IsFailure(e)
+            || (isCommand && definition.IsUnderstood(new(call), _context.BehaviorLevel, isTimer: _context.Timer is not null)))
         {
             LastException = e;
             return OfException(e);

@@ -67,6 +67,16 @@ public sealed class UnsavedFieldTests
         + "public int Side { get; set; } = System.Math.Abs(side); [MessagePack.IgnoreMember] public int Area { get; } = side * side; }");
 
     [Fact]
+    public Task An_ignored_member_whose_code_cannot_run_again_is_reported() => Diagnosis.ReportsAsync(
+        new MachineShapeAnalyzer(),
+        "RSM0024",
+        "Thing loses 'Parent' at every restart, because it is ignored, and the code that sets it would change encoded values if it ran "
+        + "again; let that code only store its arguments, or compute the value in a getter",
+        Head + " { [State] private Thing? ⟦_thing⟧; [Command] public void Do() { } } "
+        + "public class Part { public int Depth { get; set; } [MessagePack.IgnoreMember] public Thing? Parent { get; set; } } "
+        + "public class Thing { public Thing(Part part) { part.Parent = this; part.Depth++; Part = part; } public Part Part { get; } }");
+
+    [Fact]
     public Task A_skipped_constructor_is_not_reported_in_the_state_because_a_restore_runs_it() => Diagnosis.IsSilentAsync(
         new MachineShapeAnalyzer(),
         $"{Head} {{ [State] private Thing? _thing; [Command] public void Do() {{ }} }} public struct Thing {{ {Square}");

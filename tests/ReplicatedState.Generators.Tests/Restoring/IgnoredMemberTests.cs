@@ -8,6 +8,8 @@ public sealed class IgnoredMemberTests
         {
             public int Age { get; set; }
             [MessagePack.IgnoreMember] public T? Parent { get; set; }
+            public int[] Ages { get; set; } = [0];
+            public void Grow() => Age++;
             public void Attach(T parent) => Parent = parent;
         }
 
@@ -31,6 +33,11 @@ public sealed class IgnoredMemberTests
         + "set { field = value; value.ForEach(kid => kid.Parent = this); } } = []; " + Family,
         "new T { Kids = [new Kid()] }")]
     [InlineData("public sealed class T { public T() { } public T(int a) { A = a; Twice = 2 * a; } " + Line, "new T(3)")]
+    [InlineData(
+        Kid + "public sealed class Linker { public Linker(T parent, Kid kid) => kid.Parent = parent; } "
+        + "public sealed class T { public T(List<Kid> kids) { Kids = kids; _ = new Linker(this, kids[0]); } "
+        + "public List<Kid> Kids { get; } " + Family,
+        "new T([new Kid()])")]
     [InlineData("public struct T { public T(int a) => (A, Twice) = (a, 2 * a); " + Line, "new T(3)")]
     [InlineData(
         "public sealed class Kid { public int Age { get; set; } [MessagePack.IgnoreMember] public List<int> Seen { get; } = []; } "
@@ -70,13 +77,45 @@ public sealed class IgnoredMemberTests
     [InlineData("")]
     [InlineData("kids[0].Parent = null;")]
     [InlineData("kids[0].Age = kids[0].Parent?.Kids.Count ?? 0;")]
-    public void A_constructor_that_sets_no_ignored_member_does_not_run_again(string code) => Assert.Equal(
+    [InlineData("kids[0].Parent = this;")]
+    public void A_constructor_that_adds_to_its_argument_does_not_run_again(string code) => Assert.Equal(
         "1 1",
         Run(
             Kid + $"public sealed class T {{ public T(List<Kid> kids) {{ kids.Add(new Kid()); {code} Kids = kids; }} "
             + "public List<Kid> Kids { get; } }",
             "new T([])",
             "it.Kids.Count"));
+
+    [Theory]
+    [InlineData("kid.Age++;")]
+    [InlineData("kid.Grow();")]
+    [InlineData("int[] ages = kid.Ages; ages[0]++;")]
+    public void A_constructor_that_changes_its_children_does_not_run_again(string change) => Assert.Equal(
+        "1 1",
+        Run(
+            Kid
+            + $"public sealed class T {{ public T(Kid kid) {{ kid.Parent = this; {change} Kid = kid; }} public Kid Kid {{ get; }} }}",
+            "new T(new Kid())",
+            "it.Kid.Age + it.Kid.Ages[0]"));
+
+    [Fact]
+    public void A_constructor_does_not_run_again_if_its_change_of_a_member_could_not_be_undone() => Assert.Equal(
+        "4 4",
+        Run(
+            "public sealed class T { public T() { } public T(int a) { A = a + 1; Twice = 2 * a; } "
+            + Line.Replace("get; set;", "get => field; set => field = Math.Max(0, value);", StringComparison.Ordinal),
+            "new T(3)",
+            "it.A"));
+
+    [Fact]
+    public void A_failure_of_the_process_within_that_code_fails_the_restore() => Assert.StartsWith(
+        "InvalidSnapshotException",
+        Run(
+            "public sealed class T { static int _made; public T() { } "
+            + "public T(int a) { Twice = ++_made > 2 ? throw new TypeLoadException() : A = a; } " + Line,
+            "new T(3)",
+            "it.A"),
+        StringComparison.Ordinal);
 
     /// <summary>Shows the value as a client receives it, and after a restart.</summary>
     private static string Run(string types, string make, string shown) => Trial.Run(types + $$"""
