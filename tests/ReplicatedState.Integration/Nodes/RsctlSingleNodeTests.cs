@@ -58,7 +58,7 @@ public sealed class RsctlSingleNodeTests : IDisposable
         await RunAsync("upgrade", "activate").FailsAsync(4, $"version 2 of 'north' and version 2 of '{South}'");
         await RunAsync("upgrade", "activate", "--level", "30", "--yes").FailsAsync(1, "level 30 can't be put into effect");
         await RunAsync("upgrade", "activate", "-g", "north", "--machine-version", "3", "--yes").FailsAsync(1, "3 can't be activated");
-        await RunAsync("upgrade", "activate", "--level", "5", "-g", "north", "--machine-version", "3", "--yes")
+        await RunAsync("upgrade", "activate", "--level", "6", "-g", "north", "--machine-version", "3", "--yes")
             .FailsAsync(1, "Nothing was changed: not all members have version 3 of 'north'");
         await RunAsync("upgrade", "activate", "-g", South, "--yes").SucceedsAsync();
         Assert.Equal((1100, 7000), (await AddAsync(second, "north", 0), await AddAsync(second, South, 0)));
