@@ -34,7 +34,7 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
         size += Encoding.UTF8.GetBytes(code, room[size..]);
         into.Advance(size);
 
-        // The overload for a buffer writer converts long text in pieces, and throws if a piece ends within a surrogate pair.
+        // The overload for a buffer writer converts long text in pieces, and can throw for halves of surrogate pairs.
         into.Advance(Encoding.UTF8.GetBytes(message, into.GetSpan(Encoding.UTF8.GetByteCount(message))));
     }
 
