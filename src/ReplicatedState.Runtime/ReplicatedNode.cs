@@ -97,6 +97,7 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
                 plain => ClusterFormation.RefuseForgottenCluster(directory, plain, identity), _services.Entropy, EncryptionLog);
             store = protection.Over(_services.OpenLogStore(directory));
             ClusterFormation.RefuseForgottenCluster(directory, store, identity);
+            LogOwner.Record(directory, identity);
             var parts = new NodeParts(_options, _services, _machines, directory, protection, store, identity, noRoom, OnClosed);
             _startedAtMs = _services.Clock.MonotonicMs;
             _parts = parts;
@@ -214,6 +215,7 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
             NodeOptions.Require(
                 identity.Name == _options.Name,
                 $"the data directory {directory.Path} belongs to the node '{identity.Name}', and node_id says '{_options.Name}'");
+            LogOwner.Require(directory, identity);
             // The identity is written again, because it has to be durable before the node uses it. An earlier run may have ended after a
             // rename that only the cache holds.
             directory.WriteIdentity(identity);

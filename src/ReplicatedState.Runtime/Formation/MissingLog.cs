@@ -9,7 +9,7 @@ internal static class MissingLog
     /// <exception cref="StorageFailedException">The directory belongs to a member, and has no file of a log.</exception>
     public static void RefuseWithoutFiles(DataDirectory directory, string missing)
     {
-        if (directory.Disk.ListFiles(directory.LogPath).Count == 0
+        if (directory.Disk.ListFiles(directory.LogPath).All(LogOwner.IsFile)
             && directory.ReadIdentity() is { ClusterGuid: { } cluster, AwaitsLog: false })
             throw Refusal(directory, cluster, $"Put {missing} back.");
     }

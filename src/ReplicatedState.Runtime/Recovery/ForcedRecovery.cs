@@ -128,8 +128,9 @@ public sealed class ForcedRecovery : IDisposable
         ILogStore? store = null;
         try
         {
-            if (directory.ReadIdentity() is null)
-                throw new StorageFailedException($"There is no node in the directory {directory.Path}.");
+            NodeIdentity identity = directory.ReadIdentity()
+                ?? throw new StorageFailedException($"There is no node in the directory {directory.Path}.");
+            LogOwner.Require(directory, identity);
             var protection = DataProtection.Open(disk, directory.Path, keys);
             store = protection.Over(openLogStore(directory));
             return new ForcedRecovery(directory, store, protection.SnapshotDisk);

@@ -142,4 +142,24 @@ public sealed class DataDirectoryTests
         StorageFailedException refusal = Assert.Throws<StorageFailedException>(directory.ReadIdentity);
         Assert.Contains("holds data but no node.json", refusal.Message, StringComparison.Ordinal);
     }
+
+    /// <summary>An application's own store may refuse unknown files, and so does the journal of the first release.</summary>
+    [Theory]
+    [InlineData("own store", false)]
+    [InlineData("journal of the first release", false)]
+    [InlineData("journal", true)]
+    public void A_log_gets_an_owner_only_if_its_store_tolerates_the_file(string store, bool getsOwner)
+    {
+        using DataDirectory directory = DataDirectory.Open(_disk, DataPath);
+        _disk.CreateDirectory(directory.LogPath);
+        if (store == "own store")
+            _disk.Replace(Path.Combine(directory.LogPath, "entries"), "data"u8);
+        else
+            JournalLogStore.Open(_disk, directory.LogPath, new() { RecordsNewestSegment = store == "journal" }).Dispose();
+
+        LogOwner.Record(directory, Formatted);
+
+        Assert.Equal(getsOwner, _disk.ListFiles(directory.LogPath).Contains("OWNER"));
+        LogOwner.Require(directory, Joined);
+    }
 }

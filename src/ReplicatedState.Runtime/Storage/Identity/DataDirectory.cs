@@ -12,7 +12,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// LOCK        held by the process that uses it
 /// recovery    marks a recovery by force that isn't finished
 /// reserve     space that is freed when the device is nearly full
-/// raft/       entries, hard states and snapshot metadata of all groups
+/// raft/       entries, hard states and snapshot metadata of all groups; OWNER names their node
 /// snap/       snapshot files, a directory per group
 /// distrust/   records of quarantines and lost entries; usually missing
 /// </code>

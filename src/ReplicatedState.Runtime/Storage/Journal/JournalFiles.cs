@@ -19,7 +19,9 @@ internal sealed class JournalFiles
             throw Foreign(stray);
         foreach (string name in disk.ListFiles(directory))
         {
-            if (name.StartsWith(NewestSegment.FileName, StringComparison.Ordinal) || name == LogStoreType.PlaceholderFile)
+            if (name.StartsWith(NewestSegment.FileName, StringComparison.Ordinal)
+                || name == LogStoreType.PlaceholderFile
+                || LogOwner.IsFile(name))
                 continue;
             if (!JournalSegment.TryParseName(name, out ulong number))
                 throw Foreign(name);

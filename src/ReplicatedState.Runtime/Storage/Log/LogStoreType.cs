@@ -3,7 +3,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// <summary>Tells which store has written the log of a data directory.</summary>
 public static class LogStoreType
 {
-    /// <summary>The only file in the log directory of a node whose log is in PostgreSQL.</summary>
+    /// <summary>The file that stands for a log in PostgreSQL.</summary>
     internal const string PostgresFile = "POSTGRES";
 
     /// <summary>
