@@ -43,11 +43,13 @@ internal static class ByteSize
         throw NotASize(text);
     }
 
-    /// <summary>Formats a size with the largest binary unit that gives a whole number.</summary>
+    /// <summary>Formats a size with the largest unit that gives a whole number.</summary>
     public static string Format(long bytes) => bytes switch
     {
         > 0 when bytes % (1L << 30) == 0 => $"{bytes >> 30}GiB",
+        > 0 when bytes % 1_000_000_000 == 0 => $"{bytes / 1_000_000_000}GB",
         > 0 when bytes % (1L << 20) == 0 => $"{bytes >> 20}MiB",
+        > 0 when bytes % 1_000_000 == 0 => $"{bytes / 1_000_000}MB",
         > 0 when bytes % (1L << 10) == 0 => $"{bytes >> 10}KiB",
         _ => bytes.ToString(CultureInfo.InvariantCulture),
     };

@@ -141,6 +141,7 @@ internal static class ConsensusConfigurationReader
         try
         {
             key.Assign(into, value.Text);
+            report.NoteOrigin(key, into, value.Origin);
         }
         catch (FormatException mistake) when (into.Peers.Count > 0 && key.Path.StartsWith("discovery.", StringComparison.Ordinal))
         {
@@ -182,11 +183,20 @@ internal static class ConsensusConfigurationReader
 
         IEnumerable<string> known =
             ConsensusKeys.All.Select(key => key.Path).Concat(PlannedKeys.All.Select(key => key.Path)).Append("peers");
-        string? nearest = SameNameElsewhere(value, known) ?? NearestName.Of(value.WrittenPath, known);
+        string? nearest = SameSwitch(path, known) ?? SameNameElsewhere(value, known) ?? NearestName.Of(value.WrittenPath, known);
         string suggestion = nearest is null ? "see docs/configuration.md for the keys there are" : $"did you mean '{nearest}'?";
         if (nearest is not null && value.Origin == ConfigurationLayers.OwnVariables)
             suggestion += $" Its variable is CONSENSUS_{nearest.Replace(".", "__", StringComparison.Ordinal).ToUpperInvariant()}";
         report.Refuse($"there is no key '{value.WrittenPath}': {suggestion} (in {value.Origin})");
+    }
+
+    /// <summary>Finds a key that differs only by <c>enable</c> or <c>enabled</c>, which some switches have and others lack.</summary>
+    private static string? SameSwitch(string path, IEnumerable<string> known)
+    {
+        return known.FirstOrDefault(key => Bare(KeyName.NormalizePath(key)) == Bare(path));
+
+        static string Bare(string key) =>
+            key.Replace("enabled", "", StringComparison.Ordinal).Replace("enable", "", StringComparison.Ordinal);
     }
 
     /// <summary>Finds a key that has the same name in another section.</summary>

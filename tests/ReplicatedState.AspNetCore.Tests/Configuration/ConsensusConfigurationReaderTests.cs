@@ -82,6 +82,38 @@ public sealed class ConsensusConfigurationReaderTests
         Configured.Json("""{ "consensus": { "raft": { "hearbeat_intervall": "1s" } } }""")
             .RefusedWith("there is no key 'raft.hearbeat_intervall': did you mean 'raft.heartbeat_interval'?");
 
+    [Theory]
+    [InlineData("TRANSPORT__COMPRESSION", "transport.enable_compression")]
+    [InlineData("TRANSPORT__COMPRESSION_ENABLED", "transport.enable_compression")]
+    [InlineData("TRANSPORT__ENABLE_KEEP_ALIVE", "transport.keep_alive")]
+    [InlineData("SECURITY__TLS", "security.enable_tls")]
+    public void A_switch_under_a_similar_name_is_refused_with_the_right_one(string variable, string key) =>
+        Configured.Environment(($"CONSENSUS_{variable}", "true")).RefusedWith($"did you mean '{key}'?");
+
+    [Theory]
+    [InlineData("STORAGE__TYPE", "jornal", "did you mean 'journal'?")]
+    [InlineData("TRANSPORT__TYPE", "tpc", "use grpc or tcp")]
+    [InlineData("ADVANCED__MAX_MEMORY_USAGE", "64MB", ": 64MB is less than 64MiB")]
+    [InlineData("RAFT__HEARTBEAT_INTERVAL", "soon", "'soon'")]
+    public void A_refused_value_is_named_with_its_origin(string variable, string value, string reason)
+    {
+        string problem = Assert.Single(Configured.Environment(($"CONSENSUS_{variable}", value)).Report.Problems);
+
+        Assert.Contains(reason, problem, StringComparison.Ordinal);
+        Assert.Equal("", Assert.Single(problem.Split($" (in {ConfigurationLayers.OwnVariables})").Skip(1)));
+    }
+
+    [Fact]
+    public void A_refused_value_that_code_has_set_does_not_get_the_origin_of_the_replaced_one()
+    {
+        Configured configured = Configured.Environment(("CONSENSUS_TRANSPORT__TYPE", "tcp")).Accepted();
+        configured.Options.Transport.Type = "tpc";
+
+        ConsensusOptionsValidator.Validate(configured.Options, configured.Report);
+
+        Assert.EndsWith("use grpc or tcp", Assert.Single(configured.Report.Problems), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_key_in_the_wrong_section_is_refused_with_the_right_one() =>
         Configured.Json("""{ "consensus": { "snapshot_threshold": 5 } }""").RefusedWith("did you mean 'raft.snapshot_threshold'?");
