@@ -48,6 +48,16 @@ public sealed partial class ManualTests
         .Select(static page => $"docs/{Path.GetFileName(page)}")
         .Except(RelativeLink().Matches(Repository.Read("README.md")).Select(static link => link.Groups["path"].Value)));
 
+    [Fact]
+    public void The_chart_shows_the_figures_of_the_comparison()
+    {
+        string chart = PerformanceChart.Draw(Repository.Read("docs/performance.md"));
+        if (Environment.GetEnvironmentVariable("UPDATE_PERFORMANCE_CHART") == "1")
+            File.WriteAllText(Repository.PathOf("docs/performance.svg"), chart);
+
+        Assert.Equal(chart, Repository.Read("docs/performance.svg"), ignoreLineEndingDifferences: true);
+    }
+
     private static void AssertResolve(IEnumerable<(string Source, string Target, string Anchor)> found)
     {
         (string Source, string Target, string Anchor)[] links = [.. found];
