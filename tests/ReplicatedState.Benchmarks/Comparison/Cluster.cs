@@ -14,8 +14,8 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
     /// <summary>The CPU time of all nodes so far.</summary>
     public TimeSpan Cpu => TimeSpan.FromTicks(Read(process => process.TotalProcessorTime.Ticks).Sum());
 
-    /// <summary>The largest resident memory of a node, in bytes.</summary>
-    public long Memory => Read(process => process.WorkingSet64).Max();
+    /// <summary>The resident memory of the largest node.</summary>
+    public ResidentMemory Memory => Read(process => ResidentMemory.Of(process.Id)).MaxBy(memory => memory.Total)!;
 
     /// <summary>The most resident memory that a node has ever had, in bytes.</summary>
     public long PeakMemory => Read(process => process.PeakWorkingSet64).Max();
@@ -101,7 +101,7 @@ internal sealed record Cluster(string Name, int FirstPort, int[] Processes)
         }
     }
 
-    private IEnumerable<long> Read(Func<Process, long> figure) => Processes.Select((id, node) =>
+    private IEnumerable<T> Read<T>(Func<Process, T> figure) => Processes.Select((id, node) =>
     {
         try
         {

@@ -26,7 +26,7 @@ Dictionary<Cluster, long> firstMemory = [];
 foreach (Cluster cluster in clusters)
 {
     await cluster.FindLeaderAsync(steps[0]);
-    firstMemory[cluster] = cluster.Memory;
+    firstMemory[cluster] = cluster.Memory.Total;
 }
 
 foreach (Cluster cluster in clusters)
@@ -79,7 +79,7 @@ if (Step.All.All(steps.Contains))
     Console.Error.WriteLine("resting for three minutes");
     await Task.Delay(TimeSpan.FromMinutes(3));
     foreach (Cluster cluster in clusters)
-        table.Add("MiB after three idle minutes", cluster, cluster.Memory >> 20);
+        table.Add("MiB after three idle minutes", cluster, cluster.Memory.Total >> 20);
 }
 
 table.Print();
@@ -101,11 +101,18 @@ return 0;
 Task CheckFollowersAsync() => Task.WhenAll(clusters.Select(cluster => cluster.CheckFollowersAsync()));
 
 // The just-in-time compiler shares the cores with the load, and needs a minute on a slow machine. So no fixed time is enough.
+// Nor is a steady rate: on a shared machine, noise hides the last tenth.
 static async Task WarmUpAsync(Cluster cluster, Step step, TimeSpan slice)
 {
+    const double CompilingMax = 0.04;
     var rates = new List<double>();
-    while (rates.Count < 3 || rates[^2..].Max() > 1.05 * rates[..^2].Max())
-        rates.Add((await Load.MeasureAsync(cluster, step, slice)).PerSecond);
+    for (double compiling = 1; rates.Count < 3 || rates[^2..].Max() > 1.05 * rates[..^2].Max() || compiling > CompilingMax;)
+    {
+        Task<Load> load = Load.MeasureAsync(cluster, step, slice);
+        compiling = await CompilerTime.ShareDuringAsync(cluster, load);
+        rates.Add((await load).PerSecond);
+    }
+
     Console.Error.WriteLine($"warming up, {step}, {cluster.Name}: {string.Join(", ", rates.Select(rate => $"{rate:F0}"))}/s");
 }
 
@@ -129,12 +136,29 @@ async Task<IEnumerable<(Cluster, Load)>> MeasureInTurnsAsync(Step step)
 async Task MeasureRestAsync(TimeSpan rest)
 {
     await Task.Delay(TimeSpan.FromSeconds(2));
-    TimeSpan[] before = [.. clusters.Select(cluster => cluster.Cpu)];
+    Task<double[]> idle = Task.WhenAll(clusters.Select(cluster => MeasureIdleAsync(cluster, rest)));
     await Task.Delay(rest);
-    foreach ((Cluster cluster, TimeSpan cpu) in clusters.Zip(before))
+    ResidentMemory[] memories = [.. clusters.Select(cluster => cluster.Memory)];
+    foreach ((Cluster cluster, double share, ResidentMemory memory) in clusters.Zip(await idle, memories))
     {
-        table.Add("idle, % of a core", cluster, 100 * (cluster.Cpu - cpu) / rest, "F1");
-        table.Add("MiB, largest node", cluster, cluster.Memory >> 20);
+        table.Add("idle, % of a core", cluster, 100 * share, "F1");
+        table.Add("MiB, largest node", cluster, memory.Total >> 20);
+        table.Add("of that, mapped files", cluster, memory.Files >> 20);
+        table.Add("of that, compiled code and types", cluster, memory.Code >> 20);
+        table.Add("of that, heap and the rest", cluster, memory.Rest >> 20);
         table.Add("MiB before any call", cluster, firstMemory[cluster] >> 20);
+    }
+}
+
+// The methods of timers and heartbeats are optimized late, and that takes more time than they do.
+static async Task<double> MeasureIdleAsync(Cluster cluster, TimeSpan rest)
+{
+    const double CompilingMax = 0.003;
+    while (true)
+    {
+        TimeSpan before = cluster.Cpu;
+        if (await CompilerTime.ShareDuringAsync(cluster, Task.Delay(rest)) <= CompilingMax)
+            return (cluster.Cpu - before) / rest;
+        Console.Error.WriteLine($"resting again, because {cluster.Name} was still compiling");
     }
 }
