@@ -9,8 +9,8 @@ using ReplicatedState.Generators.Parsing;
 namespace ReplicatedState.Analyzers.Correctness;
 
 /// <summary>
-/// Finds changes of the state that <see cref="StateWrites"/> can't prove: by a method that gets an object of the state, or of an object
-/// that a search has returned. For one thread.
+/// Finds changes of the state that <see cref="StateWrites"/> can't prove: by a method that gets an object of the state, of an object
+/// that a search has returned, or through a reference or a span. For one thread.
 /// </summary>
 internal sealed class IndirectWrites(SourceValues source)
 {
@@ -23,7 +23,10 @@ internal sealed class IndirectWrites(SourceValues source)
         "ToArray", "ToList", "Where",
     };
 
-    /// <summary>For each method, the parameters whose objects it changes, and its type if it changes its own object.</summary>
+    /// <summary>
+    /// For each method: the parameters whose objects it changes, its type if it changes its own object or one that this holds, and a method
+    /// if it changes the fields of its own struct.
+    /// </summary>
     private readonly Dictionary<ISymbol, HashSet<ISymbol>> _changed = new(SymbolEqualityComparer.Default);
 
     /// <summary>The changes in one method.</summary>
@@ -38,8 +41,8 @@ internal sealed class IndirectWrites(SourceValues source)
 
     private static bool IsState(ISymbol symbol) => symbol.HasAttribute(KnownNames.StateAttribute);
 
-    /// <summary>A copy of a union holds the same object.</summary>
-    private static bool IsShared(ITypeSymbol? type) => type is { IsReferenceType: true } or { IsUnion: true };
+    /// <summary>A copy of a union or of a view holds the same object.</summary>
+    private static bool IsShared(ITypeSymbol? type) => type is { IsReferenceType: true } or { IsUnion: true } || Views.Include(type);
 
     private static bool IsIgnored(ISymbol member) =>
         member.HasAttribute(KnownNames.IgnoreMember) || member.HasAttribute(KnownNames.IgnoreDataMember);
@@ -50,19 +53,71 @@ internal sealed class IndirectWrites(SourceValues source)
         {
             foreach (IOperation operation in body.Block.Descendants())
             {
-                foreach (IOperation? changed in ObjectsChangedBy(operation))
-                {
-                    // A change of a struct is one of a copy, or of the object that has the struct in a field.
-                    IOperation? holder = changed;
-                    while (holder is IFieldReferenceOperation { Type: { IsValueType: true, IsUnion: false } } field
-                        && !IsIgnored(field.Field))
-                        holder = field.Instance;
-                    if (IsShared(holder?.Type) && RootOf(holder, body, isElement: false, 0) is { } root)
-                        yield return (operation, body, root);
-                }
+                IEnumerable<ISymbol?> roots = IsAssignedReference(operation)
+                    ? [RootOfVariable(operation, body, 0)]
+                    : ObjectsChangedBy(operation).Select(changed => RootOfChanged(changed, body, 0));
+                foreach (ISymbol root in roots.OfType<ISymbol>())
+                    yield return (operation, body, root);
             }
         }
     }
+
+    /// <summary>Whether a value is stored through <c>ref</c>, or into a struct's <c>this</c>.</summary>
+    private static bool IsAssignedReference(IOperation operation) =>
+        operation is ILocalReferenceOperation { Local.RefKind: RefKind.Ref } or IInvocationOperation { TargetMethod.ReturnsByRef: true }
+            or IInstanceReferenceOperation { Type.IsValueType: true }
+        && StateWrites.IsTarget(operation)
+        && operation.Parent is not ISimpleAssignmentOperation { IsRef: true };
+
+    /// <summary>Where a <c>ref</c> variable points; null if that changes.</summary>
+    private static IOperation? ReferentOf(ILocalSymbol local, Body body)
+    {
+        IOperation? referent = null;
+        foreach (IOperation operation in body.Block.Descendants())
+        {
+            if (operation is ISimpleAssignmentOperation { IsRef: true, Target: ILocalReferenceOperation moved } && Is(moved.Local))
+                return null;
+            if (operation is IVariableDeclaratorOperation declarator && Is(declarator.Symbol))
+                referent = declarator.GetVariableInitializer()?.Value;
+        }
+
+        return referent;
+
+        bool Is(ILocalSymbol other) => SymbolEqualityComparer.Default.Equals(other, local);
+    }
+
+    /// <summary>A change of a struct is one of a copy, or of the place that stores the struct.</summary>
+    private ISymbol? RootOfChanged(IOperation? changed, Body body, int depth) =>
+        IsShared(changed?.Type) ? RootOf(changed, body, isElement: false, depth) : RootOfVariable(changed, body, depth);
+
+    /// <summary>Like <see cref="RootOf"/> for a place that can be assigned. A property or a read-only field yields a copy.</summary>
+    private ISymbol? RootOfVariable(IOperation? variable, Body body, int depth)
+    {
+        return depth > DepthMax ? null : variable switch
+        {
+            IFieldReferenceOperation { Field: var field } when field.IsReadOnly || IsIgnored(field) => null,
+            IFieldReferenceOperation { Field: var field }
+                when IsState(field) && field.ContainingType.HasAttribute(KnownNames.MachineAttribute) => field,
+            IFieldReferenceOperation field => In(field.Instance),
+            IArrayElementReferenceOperation element => In(element.ArrayReference),
+            IPropertyReferenceOperation { Property.ReturnsByRef: true } element when Views.Include(element.Instance?.Type) =>
+                In(element.Instance),
+            IImplicitIndexerReferenceOperation { IndexerSymbol: IPropertySymbol { ReturnsByRef: true } } element => In(element.Instance),
+            IInvocationOperation call when ReturnsValueRef(call.TargetMethod) => In(UnorderedSources.Source(call)),
+            IInvocationOperation { TargetMethod.ReturnsByRef: true } call => source.ReturnedBy(call.TargetMethod)
+                .Select(returned => RootOfVariable(returned.Value, returned.Body, depth + 10))
+                .FirstOrDefault(static root => root is not null && IsState(root)),
+            ILocalReferenceOperation { Local: { RefKind: RefKind.Ref, IsForEach: true } local } => In(Body.Unwrap(body.SourceOf(local))),
+            ILocalReferenceOperation { Local: { RefKind: RefKind.Ref } local } => RootOfVariable(ReferentOf(local, body), body, depth + 1),
+            IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => body.Owner,
+            _ => null,
+        };
+
+        ISymbol? In(IOperation? holder) => RootOfChanged(holder, body, depth + 1);
+    }
+
+    private static bool ReturnsValueRef(IMethodSymbol method) =>
+        method is { ReturnsByRef: true, ContainingType.Name: "CollectionsMarshal" } && ObjectRoots.IsOfFramework(method);
 
     private IEnumerable<IOperation?> ObjectsChangedBy(IOperation operation) => operation switch
     {
@@ -83,13 +138,19 @@ internal sealed class IndirectWrites(SourceValues source)
         {
             TargetMethod: { Name: "Clear" or "Fill" or "Reverse" or "Sort", ContainingType.SpecialType: SpecialType.System_Array }
         } call => [UnorderedSources.Source(call)],
-        IInvocationOperation { TargetMethod: { Name: "Reverse" or "Sort", ContainingType.Name: "MemoryExtensions" } } call =>
-            [Body.Unwrap(UnorderedSources.Source(call))], // an array that is converted to a span
+        IInvocationOperation call when ObjectRoots.IsOfFramework(call.TargetMethod) && !IsInSource(call.TargetMethod) =>
+            Views.ChangedBy(call),
         IInvocationOperation call => InputsChangedBy(ExtensionBlocks.Callee(call))
             .Select(input => Passed(call, input))
-            .Where(static passed => IsShared(Body.Unwrap(passed)?.Type)),
+            .Where(passed => IsShared(Body.Unwrap(passed)?.Type) || IsOwnStruct(passed, call)),
         _ => [],
     };
+
+    private static bool IsInSource(IMethodSymbol method) => method.Locations.Any(static location => location.IsInSource);
+
+    /// <summary>A struct is passed by reference only to its own methods. An argument with <c>ref</c> counts as assigned.</summary>
+    private static bool IsOwnStruct(IOperation? passed, IInvocationOperation call) =>
+        passed == call.Instance && call.TargetMethod.ContainingType.IsValueType;
 
     private ISymbol[] InputsChangedBy(IMethodSymbol method)
     {
@@ -114,6 +175,7 @@ internal sealed class IndirectWrites(SourceValues source)
     {
         return depth > DepthMax ? null : Body.Unwrap(operation) switch
         {
+            var view when Views.SourceOf(view) is { } viewed => Next(viewed, isElement),
             IMemberReferenceOperation member when IsState(member.Member) => member.Member,
             IMemberReferenceOperation member when IsIgnored(member.Member) => null,
             IPropertyReferenceOperation { Property: { Name: "Value", ContainingType.IsUnion: true } } held =>
@@ -137,7 +199,8 @@ internal sealed class IndirectWrites(SourceValues source)
                 : Next(body.SourceOf(local), true),
             IParameterReferenceOperation { Parameter: { } parameter } when !body.IsAssigned(parameter) => parameter,
             IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => body.Owner.ContainingType,
-            IInvocationOperation call when ObjectRoots.ReturnsElement(call.TargetMethod) => Next(UnorderedSources.Source(call), true),
+            IInvocationOperation call when ObjectRoots.ReturnsElement(call.TargetMethod) || ReturnsValueRef(call.TargetMethod) =>
+                Next(UnorderedSources.Source(call), true),
             IInvocationOperation call when UnorderedSources.IsLinq(call.TargetMethod) =>
                 isElement && Filters.Contains(call.TargetMethod.Name) ? Next(UnorderedSources.Source(call), true) : null,
             // Recursive methods would multiply the paths, so a call counts for many steps.

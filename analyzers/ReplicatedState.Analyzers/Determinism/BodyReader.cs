@@ -76,6 +76,7 @@ internal sealed class BodyReader(HazardousSymbols project, SourceValues source)
                 break;
             case IMethodReferenceOperation reference:
                 Use(reference.Method, reference, body, facts);
+                HashCodes.Inspect(reference, body, facts);
                 break;
             case IObjectCreationOperation creation:
                 if (creation.Constructor is { } constructor)

@@ -13,7 +13,16 @@ internal static class HashCodes
     public static void Inspect(IInvocationOperation invocation, Body body, BodyFacts facts)
     {
         if (IsHashCode(invocation.TargetMethod) && !IsInHashCode(body.Owner))
-            facts.Add(DeterminismRules.HashCode, invocation.Syntax);
+            facts.Add(DeterminismRules.HashCode, invocation.Syntax, isCertain: !invocation.TargetMethod.IsStatic);
+    }
+
+    /// <summary>A method group may also become the hash function of a comparer.</summary>
+    public static void Inspect(IMethodReferenceOperation reference, Body body, BodyFacts facts)
+    {
+        if (IsHashCode(reference.Method)
+            && !IsInHashCode(body.Owner)
+            && reference.Parent?.Parent is not IArgumentOperation { Parameter.Name: "getHashCode" })
+            facts.Add(DeterminismRules.HashCode, reference.Syntax, isCertain: false);
     }
 
     /// <summary>Whether code computes a hash code itself, and so may use other hash codes.</summary>
@@ -24,5 +33,6 @@ internal static class HashCodes
 
     // System.HashCode and similar types are in the table of hazardous symbols.
     private static bool IsHashCode(IMethodSymbol method) =>
-        method.Name == Name && !method.IsStatic && method.ReturnType.SpecialType == SpecialType.System_Int32;
+        method is { Name: Name, ReturnType.SpecialType: SpecialType.System_Int32 }
+            and ({ IsStatic: false } or { ContainingType.SpecialType: SpecialType.System_String });
 }
