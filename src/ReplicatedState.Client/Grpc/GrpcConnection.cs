@@ -90,6 +90,16 @@ internal sealed class GrpcConnection : IDisposable
         _handler?.Dispose();
     }
 
+    /// <summary>
+    /// A handler makes its pool on another thread, at its first request. If it is disposed meanwhile, that pool still connects, and nothing
+    /// would close the connection.
+    /// </summary>
+    private bool IsInUse(SocketsHttpHandler handler)
+    {
+        lock (_gate)
+            return !_disposed && (handler == _handler || _streams.ContainsValue(handler));
+    }
+
     private bool DisposeIfUnused(SocketsHttpHandler? handler)
     {
         if (handler is null || _streams.ContainsValue(handler))
@@ -108,19 +118,21 @@ internal sealed class GrpcConnection : IDisposable
         var handler = new SocketsHttpHandler
         {
             ConnectTimeout = _settings.ConnectTimeout,
-            ConnectCallback = (context, cancellation) =>
-                _connector.ConnectAsync(context.DnsEndPoint, _settings, isHttp2: true, cancellation),
             InitialHttp2StreamWindowSize = ReceiveWindowBytes,
             UseProxy = false,
             UseCookies = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
+            MeterFactory = NoMetrics.Instance,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // an API key may have any letters
             PooledConnectionIdleTimeout = _settings.IdleTimeout,
             KeepAlivePingDelay = PingTime(_settings.KeepAlive?.Interval),
             KeepAlivePingTimeout = PingTime(_settings.KeepAlive?.Timeout),
             KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         };
+        handler.ConnectCallback = (context, cancellation) => IsInUse(handler)
+            ? _connector.ConnectAsync(context.DnsEndPoint, _settings, isHttp2: true, cancellation)
+            : throw new OperationCanceledException("The connection is closed.");
         if (_settings.KeepAlive is not null)
         {
             TimeSpan silenceMax = handler.KeepAlivePingDelay + handler.KeepAlivePingTimeout;
