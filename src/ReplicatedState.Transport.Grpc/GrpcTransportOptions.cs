@@ -77,6 +77,9 @@ public sealed class GrpcTransportOptions
     /// <inheritdoc cref="TransportSettings.ReplyBytesMax"/>
     internal long ReplyBytesMax { get; set; } = ReplyStream.UsualBytesMax;
 
+    /// <inheritdoc cref="TransportSettings.AllReplyBytesMax"/>
+    internal long AllReplyBytesMax { get; set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8;
+
     /// <summary>
     /// The TLS settings for connections to peers: which certificates to accept and to present. Null, the default: HTTP/2 without TLS.
     /// </summary>
@@ -119,6 +122,7 @@ public sealed class GrpcTransportOptions
         LaneQueueBytesMax = LaneQueueBytesMax,
         CallsPerStreamMax = CallsPerStreamMax,
         ReplyBytesMax = ReplyBytesMax,
+        AllReplyBytesMax = AllReplyBytesMax,
         ClusterId = ClusterId,
         Security = Security,
         CompressionLevel = EnableCompression && CompressionLevel > 0 ? CompressionLevel : null,

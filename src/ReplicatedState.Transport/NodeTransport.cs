@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Runtime.Transport;
+using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.Transport;
@@ -11,6 +12,9 @@ internal sealed class NodeTransport(TransportSettings settings, ILogger logger) 
     private ITransportReceiver? _receiver;
 
     public TransportSettings Settings => settings;
+
+    /// <summary>Shared by the client streams of all transports.</summary>
+    public ReplyBudget Replies { get; } = new(settings.AllReplyBytesMax);
 
     /// <summary>The receiver of the peers' streams; null before <see cref="Start"/>.</summary>
     public ITransportReceiver? Receiver => Volatile.Read(ref _receiver);

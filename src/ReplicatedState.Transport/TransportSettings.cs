@@ -37,6 +37,9 @@ internal sealed record TransportSettings
     /// <summary>The bytes of replies that may wait for one client stream.</summary>
     public required long ReplyBytesMax { get; init; }
 
+    /// <summary>The same for all client streams together.</summary>
+    public required long AllReplyBytesMax { get; init; }
+
     /// <summary>The <c>cluster_id</c> that clients are told; null for none.</summary>
     public string? ClusterId { get; init; }
 

@@ -25,7 +25,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         bool isAdmitted = TryAdmit(stream.Request);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellation, transport.Stopping);
         IRequestSink node = SinkFor(stream.Request);
-        var replies = new ReplyStream(transport.Settings.CallsPerStreamMax, () => node.MemberAddresses, transport.Settings.ReplyBytesMax);
+        var replies = new ReplyStream(
+            transport.Settings.CallsPerStreamMax, () => node.MemberAddresses, transport.Settings.ReplyBytesMax, transport.Replies);
         Metadata headers = ClientProtocol.Accept(transport.Settings.MaxMessageSize);
         if (node is IClientGateway gateway)
             headers.Add(ClientProtocol.GatewayHeader, gateway.MemberCount.ToString(CultureInfo.InvariantCulture));

@@ -13,11 +13,13 @@ namespace ReplicatedState.Transport.Clients;
 /// after each change.
 /// </param>
 /// <param name="queuedBytesMax">With this many bytes waiting, large results of reads are refused.</param>
+/// <param name="budget">The same for all streams together; null for no limit.</param>
 /// <remarks>
 /// A call counts as unanswered until its reply was passed to the network. So a client that doesn't read its replies gets refusals, and then
 /// its stream is closed. This, and limits of bytes, bound the memory that replies take.
 /// </remarks>
-internal sealed class ReplyStream(int unansweredMax, Func<string>? members = null, long queuedBytesMax = ReplyStream.UsualBytesMax)
+internal sealed class ReplyStream(
+    int unansweredMax, Func<string>? members = null, long queuedBytesMax = ReplyStream.UsualBytesMax, ReplyBudget? budget = null)
 {
     /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
     public const long UsualBytesMax = 32 * 1024 * 1024;
@@ -26,6 +28,8 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
     private string _sentMembers = "";
+    private int _writingBytes;
+    private long _countedBytes;
     private int _unanswered;
     private int _watches;
     private bool _endsWhenAnswered;
@@ -45,6 +49,15 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         }
     }
 
+    private bool HasRoomForResult
+    {
+        get
+        {
+            lock (_gate)
+                return _outgoing.QueuedBytes < queuedBytesMax && budget?.HasRoomFor(_countedBytes) != false;
+        }
+    }
+
     /// <summary>
     /// Results of commands, and pages, are never dropped. Further calls are refused instead: new paged queries first, so that the results
     /// that were begun can be finished.
@@ -52,7 +65,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     public bool LacksRoomFor(NodeRequest call) => call switch
     {
         { Kind: RequestKind.Command } or { Kind: RequestKind.Page, Page: > 0 } => QueuedBytes >= 2 * queuedBytesMax,
-        { Kind: RequestKind.Query, InPages: true } => QueuedBytes >= queuedBytesMax,
+        { Kind: RequestKind.Query, InPages: true } => !HasRoomForResult,
         _ => false,
     };
 
@@ -107,7 +120,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
-        if (reply.Body.Length > ClientProtocol.SmallResultMax && QueuedBytes >= queuedBytesMax)
+        if (reply.Body.Length > ClientProtocol.SmallResultMax && !HasRoomForResult)
             Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = ClientProtocol.SlowClient });
         else
             Write(id, reply);
@@ -157,6 +170,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         {
             _ended = true;
             _outgoing.Clear();
+            Count();
         }
 
         _signal.Set();
@@ -179,7 +193,10 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
                 {
                     await writer.WriteAsync(message, cancellationToken).ConfigureAwait(false);
                     lock (_gate)
-                        _unanswered -= message.Items;
+                    {
+                        (_unanswered, _writingBytes) = (_unanswered - message.Items, 0);
+                        Count();
+                    }
                 }
             }
         }
@@ -209,6 +226,17 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         writer.Frame(ClientProtocol.BatchItem, size);
         NodeReplyCodec.Write(ref writer, id, reply, newMembers);
         _sentMembers = newMembers ?? _sentMembers;
+        Count();
+    }
+
+    /// <summary>Tells the budget what this stream holds. A few small replies don't count, so most calls don't touch it.</summary>
+    private void Count()
+    {
+        long held = _outgoing.QueuedBytes + _writingBytes;
+        long counted = _ended || held <= ClientProtocol.SmallResultMax ? 0 : held;
+        if (counted != _countedBytes)
+            budget?.Add(counted - _countedBytes);
+        _countedBytes = counted;
     }
 
     private bool TryTake(out WireMessage? message)
@@ -216,6 +244,7 @@ internal sealed class ReplyStream(int unansweredMax, Func<string>? members = nul
         lock (_gate)
         {
             message = _outgoing.Take();
+            _writingBytes = message?.Length ?? 0;
             return message is not null || !(_ended || _endsWhenWritten || (_endsWhenAnswered && _unanswered == 0));
         }
     }

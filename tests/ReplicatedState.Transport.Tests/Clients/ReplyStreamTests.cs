@@ -61,6 +61,50 @@ public sealed class ReplyStreamTests
     }
 
     [Fact]
+    public void Slow_clients_share_half_of_the_budget_and_the_rest_serves_one_result_for_each_further_client()
+    {
+        var budget = new ReplyBudget(16 << 20);
+        ReplyStream[] streams = [.. Enumerable.Range(0, 11).Select(_ => new ReplyStream(unansweredMax: 1000, budget: budget))];
+        foreach (ReplyStream stream in streams)
+            WriteResults(stream, 20);
+
+        streams[^1].WriteRepeatable(1, new NodeReply { Body = new byte[ClientProtocol.SmallResultMax] });
+
+        Assert.True(streams[^2].LacksRoomFor(new TestRequest { Kind = RequestKind.Query, InPages = true }));
+        Assert.False(streams[^2].LacksRoomFor(new TestRequest { Kind = RequestKind.Command }));
+        Assert.InRange(streams[^1].Take()!.Length, ClientProtocol.SmallResultMax, 2 * ClientProtocol.SmallResultMax);
+        Assert.Equal([8, 1, 1, 1, 1, 1, 1, 1, 1, 0, 0], streams.Select(TakeResults));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_result_takes_room_in_the_budget_until_it_is_written_or_its_stream_ends(bool isWritten)
+    {
+        var budget = new ReplyBudget(1 << 20);
+        var replies = new ReplyStream(unansweredMax: 10, budget: budget);
+        var network = new StuckWriter();
+        Task writing = replies.RunAsync(network, CancellationToken.None);
+        WriteResults(replies, 1);
+        await Wait.UntilAsync(() => network.Writes == 1, "the write has begun");
+        replies.Admit();
+        replies.Write(2, default);
+        Assert.False(budget.HasRoomFor(0));
+
+        if (isWritten)
+            replies.EndWhenAnswered();
+        else
+            replies.End();
+        network.Release();
+        await writing.WaitAsync(Wait.Limit);
+
+        budget.Add((1 << 20) - 1);
+        Assert.True(budget.HasRoomFor(0));
+        budget.Add(1);
+        Assert.False(budget.HasRoomFor(0));
+    }
+
+    [Fact]
     public async Task A_stream_ends_although_one_of_its_replies_could_not_be_queued()
     {
         var replies = new ReplyStream(unansweredMax: 10, members: static () => throw new InsufficientMemoryException());
@@ -112,6 +156,33 @@ public sealed class ReplyStreamTests
             batch.TryReadField(out _);
             return System.Text.Encoding.UTF8.GetString(ClientReplyFields.Parse(batch.Bytes()).Members);
         }
+    }
+
+    private static void WriteResults(ReplyStream replies, int count)
+    {
+        byte[] result = new byte[1 << 20];
+        for (int i = 0; i < count; i++)
+        {
+            replies.Admit();
+            replies.WriteRepeatable((ulong)i, new NodeReply { Body = result });
+        }
+    }
+
+    private static int TakeResults(ReplyStream replies)
+    {
+        int results = 0;
+        while (replies.Take() is { } message)
+        {
+            using (message)
+                results += message.Length >> 20;
+        }
+
+        return results;
+    }
+
+    private sealed class TestRequest : NodeRequest
+    {
+        public override void Complete(in NodeReply reply) => throw new NotSupportedException();
     }
 
     private sealed class StuckWriter : IMessageStream
