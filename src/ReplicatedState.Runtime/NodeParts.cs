@@ -85,7 +85,8 @@ internal sealed class NodeParts
         };
         ClientAddresses = new ClientAddresses(handshake, View);
         var distrust = new DistrustFiles(services.Disk, directory.DistrustPath);
-        SnapshotStore files = _files = new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath);
+        SnapshotStore files = _files =
+            new SnapshotStore(protection.SnapshotDisk, directory.SnapshotPath) { Cluster = () => Node.Identity.ClusterGuid };
         var lostEntries = new LostEntriesGuard(Node, View, distrust, queue);
         _spaceWatch = new SpaceWatch(Node, Space, directory, services.Entropy);
         if (noRoom is not null)

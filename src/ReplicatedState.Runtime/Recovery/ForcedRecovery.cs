@@ -50,9 +50,9 @@ public sealed class ForcedRecovery : IDisposable
     {
         _directory = directory;
         _store = store;
-        _snapshots = new SnapshotStore(snapshotDisk, directory.SnapshotPath);
         _identity = directory.ReadIdentity()
             ?? throw new StorageFailedException($"There is no node in the directory {directory.Path}.");
+        _snapshots = new SnapshotStore(snapshotDisk, directory.SnapshotPath) { Cluster = () => _identity.ClusterGuid };
         if (_identity.ClusterGuid is null)
             throw new StorageFailedException(
                 $"The node '{_identity.Name}' in {directory.Path} belongs to no cluster: there is nothing to recover.");

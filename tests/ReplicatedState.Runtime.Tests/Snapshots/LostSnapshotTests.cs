@@ -1,4 +1,7 @@
+using System.Buffers;
+using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Node;
+using ReplicatedState.Runtime.Storage;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Tests.Recovery;
@@ -46,6 +49,33 @@ public sealed class LostSnapshotTests
         Assert.EndsWith("so repeat the backup.", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(cluster.Leader.Group()!.Applied, cluster.Save().Summary.Groups.Single().LastIndex);
         Assert.Equal((1, NodeState.Running), (node.Log.Count("so it is written again"), node.Running!.Status.State));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_snapshot_of_another_cluster_is_not_loaded(uint group)
+    {
+        TestCluster cluster = WithSnapshots();
+        TestNode node = cluster.Nodes[0];
+        node.Kill();
+        var files = new SnapshotStore(node.Disk, "/data/snap");
+        StoredSnapshot own = files.FindNewest(new GroupId(group))!;
+        byte[] content;
+        using (SnapshotContent read = files.OpenContent(own))
+            content = read.Bytes.ToArray();
+        using (SnapshotWriter foreign = files.Create(own.Header with { ClusterGuid = Guid.AllBitsSet }))
+        {
+            foreign.Write(content);
+            foreign.Complete();
+        }
+
+        node.Start();
+        cluster.RunFor(2000);
+
+        Assert.NotEqual(0, node.Log.Count($"is of the cluster {Guid.AllBitsSet}"));
+        Assert.Equal(cluster.Leader.Group()!.Applied, node.Group()!.Applied);
+        Assert.Equal(own.Header.ClusterGuid, files.FindNewest(new GroupId(group))!.Header.ClusterGuid);
     }
 
     private static TestCluster WithSnapshots()

@@ -28,7 +28,7 @@ internal static class LogOwner
         {
             throw new StorageFailedException(
                 $"The log in {directory.LogPath} belongs to another node: its file {FileName} says \"{owner}\", and node.json says "
-                + $"\"{Describe(identity)}\". Is the wrong volume mounted, or was the log copied? Put this node's own log back. "
+                + $"\"{Describe(identity)}\". Is the wrong volume mounted, or was the log or node.json copied? Put this node's own back. "
                 + Advice.ReplaceNode);
         }
     }

@@ -17,6 +17,9 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     internal const string AsideSuffix = ".aside";
     private const string PartSuffix = ".part";
 
+    /// <summary>Tells the node's cluster, once it has one. The file of another cluster then counts as damaged.</summary>
+    internal Func<Guid?>? Cluster { get; init; }
+
     /// <summary>Begins a snapshot of this node's own state.</summary>
     public SnapshotWriter Create(SnapshotHeader header)
     {
@@ -245,6 +248,10 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     private StoredSnapshot Verify(GroupId group, LogPosition position, string path)
     {
         StoredSnapshot snapshot = SnapshotFile.Verify(disk, path);
+        if (Cluster?.Invoke() is { } own && snapshot.Header.ClusterGuid != own)
+            throw new InvalidSnapshotException(
+                $"The snapshot file {path} is of the cluster {snapshot.Header.ClusterGuid}, and node.json names the cluster {own}. "
+                + "Is the wrong volume mounted? Put this node's own files back.");
         return snapshot.IsOf(group, position)
             ? snapshot
             : throw new InvalidSnapshotException(
