@@ -174,11 +174,18 @@ public sealed partial class RaftCore
             return;
         }
 
-        Invariant.Holds(m.Log.Index <= _log.Last.Index, "a member acknowledges only what this leader has sent");
+        if (m.Log.Index > _log.Last.Index)
+            throw AcknowledgedTooMuch(m.From, m.Log.Index);
+
         // Index 0 acknowledges nothing: it is the reply to a message of an older term, which this node may have led too.
         if (peer.Acknowledge(m.Log.Index) || (m.Log.Index > 0 && peer.Match == m.Log.Index && peer.State == ProgressState.Probe))
             OnProgress(peer);
     }
+
+    /// <summary>The leader can't tell whose log is wrong. If its own is, further entries would replace committed ones.</summary>
+    private InvariantViolationException AcknowledgedTooMuch(RaftId member, ulong index) => new(
+        $"a member acknowledges only what this leader has sent, but the member {member} has committed entry {index}, and this log ends at "
+        + $"{_log.Last.Index}. That member may run on a log of another cluster, or the other voters on older copies of their disks");
 
     private void OnProgress(Progress peer)
     {

@@ -101,6 +101,21 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public void A_leader_stops_and_names_the_member_that_acknowledges_entries_beyond_its_log()
+    {
+        var cluster = new TestCluster(3);
+        TestNode leader = cluster.Elect(1);
+        leader.Propose("x");
+        foreach (Message m in cluster.TakeMessages())
+            cluster.Deliver(m);
+        Message answer = cluster[2].Outbox.First(m => m is { Kind: MessageKind.AppendResponse, Reject: false });
+
+        string reason = Assert.Throws<InvariantViolationException>(() => leader.Step(answer with { Log = new(99, answer.Term) })).Message;
+
+        Assert.Contains($"the member {cluster[2].Id} has committed entry 99", reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_late_shorter_append_truncates_nothing()
     {
         var cluster = new TestCluster(3);
