@@ -49,15 +49,6 @@ internal sealed class ReplyStream(
         }
     }
 
-    private bool HasRoomForResult
-    {
-        get
-        {
-            lock (_gate)
-                return _outgoing.QueuedBytes < queuedBytesMax && budget?.HasRoomFor(_countedBytes) != false;
-        }
-    }
-
     /// <summary>
     /// Results of commands, and pages, are never dropped. Further calls are refused instead: new paged queries first, so that the results
     /// that were begun can be finished.
@@ -65,7 +56,7 @@ internal sealed class ReplyStream(
     public bool LacksRoomFor(NodeRequest call) => call switch
     {
         { Kind: RequestKind.Command } or { Kind: RequestKind.Page, Page: > 0 } => QueuedBytes >= 2 * queuedBytesMax,
-        { Kind: RequestKind.Query, InPages: true } => !HasRoomForResult,
+        { Kind: RequestKind.Query, InPages: true } => !HasRoomFor(resultBytes: 0),
         _ => false,
     };
 
@@ -120,7 +111,7 @@ internal sealed class ReplyStream(
     /// <summary>Queues the reply to a read. While too many bytes wait, a large one becomes a refusal, and the client asks again.</summary>
     public void WriteRepeatable(ulong id, in NodeReply reply)
     {
-        if (reply.Body.Length > ClientProtocol.SmallResultMax && !HasRoomForResult)
+        if (reply.Body.Length > ClientProtocol.SmallResultMax && !HasRoomFor(reply.Body.Length))
             Write(id, new NodeReply { Status = ReplyStatus.Overloaded, Message = ClientProtocol.SlowClient });
         else
             Write(id, reply);
@@ -212,6 +203,12 @@ internal sealed class ReplyStream(
     {
         lock (_gate)
             return _outgoing.Take();
+    }
+
+    private bool HasRoomFor(int resultBytes)
+    {
+        lock (_gate)
+            return _outgoing.QueuedBytes < queuedBytesMax && budget?.HasRoomFor(resultBytes, _countedBytes) != false;
     }
 
     private void Append(ulong id, in NodeReply reply)

@@ -15,20 +15,20 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
     public sealed class OverTcp() : ReplyBudgetTests(isTcp: true);
 
     [Fact]
-    public async Task While_other_streams_fill_the_budget_only_large_results_of_reads_are_refused()
+    public async Task While_other_streams_fill_the_budget_only_results_of_reads_above_a_page_are_refused()
     {
         await using NodeHost host = await StartAsync(ScriptedNode.Echo(), static options => options.AllReplyBytesMax = BudgetBytes);
         var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false };
         await using var endpoint = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
         host.Transport.Shared.Replies.Add(BudgetBytes);
 
-        EndpointReply refused = await EchoAsync(ClientCallKind.Query, 100_000);
+        EndpointReply refused = await EchoAsync(ClientCallKind.Query, 500_000);
 
         Assert.Equal((ReplyStatus.Overloaded, ClientProtocol.SlowClient), (refused.Status, refused.Message));
-        Assert.Equal(100, (await EchoAsync(ClientCallKind.Query, 100)).Body.Bytes.Length);
-        Assert.Equal(100_000, (await EchoAsync(ClientCallKind.Command, 100_000)).Body.Bytes.Length);
+        Assert.Equal(256 * 1024, (await EchoAsync(ClientCallKind.Query, 256 * 1024)).Body.Bytes.Length);
+        Assert.Equal(500_000, (await EchoAsync(ClientCallKind.Command, 500_000)).Body.Bytes.Length);
         host.Transport.Shared.Replies.Add(-BudgetBytes);
-        Assert.Equal(100_000, (await EchoAsync(ClientCallKind.Query, 100_000)).Body.Bytes.Length);
+        Assert.Equal(500_000, (await EchoAsync(ClientCallKind.Query, 500_000)).Body.Bytes.Length);
 
         ValueTask<EndpointReply> EchoAsync(ClientCallKind kind, int bytes) =>
             endpoint.SendAsync(new ClientRequest { Kind = kind, Payload = new byte[bytes] }, default);

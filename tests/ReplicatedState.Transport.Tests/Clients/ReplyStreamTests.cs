@@ -68,11 +68,9 @@ public sealed class ReplyStreamTests
         foreach (ReplyStream stream in streams)
             WriteResults(stream, 20);
 
-        streams[^1].WriteRepeatable(1, new NodeReply { Body = new byte[ClientProtocol.SmallResultMax] });
-
-        Assert.True(streams[^2].LacksRoomFor(new TestRequest { Kind = RequestKind.Query, InPages = true }));
-        Assert.False(streams[^2].LacksRoomFor(new TestRequest { Kind = RequestKind.Command }));
-        Assert.InRange(streams[^1].Take()!.Length, ClientProtocol.SmallResultMax, 2 * ClientProtocol.SmallResultMax);
+        Assert.True(streams[1].LacksRoomFor(new TestRequest { Kind = RequestKind.Query, InPages = true }));
+        Assert.False(streams[1].LacksRoomFor(new TestRequest { Kind = RequestKind.Command }));
+        Assert.False(streams[^1].LacksRoomFor(new TestRequest { Kind = RequestKind.Query, InPages = true }));
         Assert.Equal([8, 1, 1, 1, 1, 1, 1, 1, 1, 0, 0], streams.Select(TakeResults));
     }
 
@@ -89,7 +87,7 @@ public sealed class ReplyStreamTests
         await Wait.UntilAsync(() => network.Writes == 1, "the write has begun");
         replies.Admit();
         replies.Write(2, default);
-        Assert.False(budget.HasRoomFor(0));
+        Assert.False(budget.HasRoomFor(1 << 20, bytesOfStream: 0));
 
         if (isWritten)
             replies.EndWhenAnswered();
@@ -99,9 +97,9 @@ public sealed class ReplyStreamTests
         await writing.WaitAsync(Wait.Limit);
 
         budget.Add((1 << 20) - 1);
-        Assert.True(budget.HasRoomFor(0));
+        Assert.True(budget.HasRoomFor(1 << 20, bytesOfStream: 0));
         budget.Add(1);
-        Assert.False(budget.HasRoomFor(0));
+        Assert.False(budget.HasRoomFor(1 << 20, bytesOfStream: 0));
     }
 
     [Fact]
