@@ -28,7 +28,9 @@ internal sealed class BackupBuilder(
 {
     private const string NoMemory = "The heap has no room to replay its log on a copy of its state. Raise the process's memory limit.";
 
-    private readonly SnapshotStore _snapshots = new(protection.SnapshotDisk, directory.SnapshotPath);
+    private readonly SnapshotStore _snapshots =
+        new(protection.SnapshotDisk, directory.SnapshotPath) { Cluster = () => node.Identity.ClusterGuid };
+
     private readonly SortedDictionary<GroupId, IStorageFile> _files = [];
     private readonly SortedDictionary<GroupId, GroupStatus> _logEnds = [];
     private readonly long _beganMs = node.Clock.WallMs;
@@ -54,7 +56,7 @@ internal sealed class BackupBuilder(
         try
         {
             _files.Add(group, _snapshots.OpenFrom(group, index));
-            SnapshotFile.Verify(_files[group]);
+            _snapshots.RequireOwn(SnapshotFile.Verify(_files[group]));
         }
         catch (InvalidSnapshotException lost) when (replicas.Find(group) is { } replica)
         {

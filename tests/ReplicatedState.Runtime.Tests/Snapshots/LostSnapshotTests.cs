@@ -59,23 +59,39 @@ public sealed class LostSnapshotTests
         TestCluster cluster = WithSnapshots();
         TestNode node = cluster.Nodes[0];
         node.Kill();
-        var files = new SnapshotStore(node.Disk, "/data/snap");
-        StoredSnapshot own = files.FindNewest(new GroupId(group))!;
-        byte[] content;
-        using (SnapshotContent read = files.OpenContent(own))
-            content = read.Bytes.ToArray();
-        using (SnapshotWriter foreign = files.Create(own.Header with { ClusterGuid = Guid.AllBitsSet }))
-        {
-            foreign.Write(content);
-            foreign.Complete();
-        }
+        MakeForeign(node, group);
 
         node.Start();
         cluster.RunFor(2000);
 
         Assert.NotEqual(0, node.Log.Count($"is of the cluster {Guid.AllBitsSet}"));
         Assert.Equal(cluster.Leader.Group()!.Applied, node.Group()!.Applied);
-        Assert.Equal(own.Header.ClusterGuid, files.FindNewest(new GroupId(group))!.Header.ClusterGuid);
+        Assert.NotEqual(Guid.AllBitsSet, new SnapshotStore(node.Disk, "/data/snap").FindNewest(new GroupId(group))!.Header.ClusterGuid);
+    }
+
+    [Fact]
+    public void A_backup_takes_no_snapshot_of_another_cluster()
+    {
+        TestCluster cluster = WithSnapshots();
+        MakeForeign(cluster.Nodes[0], group: 1);
+
+        AdministrationRefusedException refusal = Assert.Throws<AdministrationRefusedException>(cluster.Save);
+        cluster.RunFor(500);
+
+        Assert.Contains($"is of the cluster {Guid.AllBitsSet}", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(cluster.Leader.Group()!.Applied, cluster.Save().Summary.Groups.Single().LastIndex);
+    }
+
+    private static void MakeForeign(TestNode node, uint group)
+    {
+        var files = new SnapshotStore(node.Disk, "/data/snap");
+        StoredSnapshot own = files.FindNewest(new GroupId(group))!;
+        byte[] content;
+        using (SnapshotContent read = files.OpenContent(own))
+            content = read.Bytes.ToArray();
+        using SnapshotWriter foreign = files.Create(own.Header with { ClusterGuid = Guid.AllBitsSet });
+        foreign.Write(content);
+        foreign.Complete();
     }
 
     private static TestCluster WithSnapshots()

@@ -160,6 +160,8 @@ public sealed class DataDirectoryTests
         LogOwner.Record(directory, Formatted);
 
         Assert.Equal(getsOwner, _disk.ListFiles(directory.LogPath).Contains("OWNER"));
+        if (!getsOwner)
+            _disk.Replace(Path.Combine(directory.LogPath, "OWNER"), "the application's own file"u8);
         LogOwner.Require(directory, Joined);
     }
 }

@@ -19,7 +19,7 @@ internal static class LogOwner
     public static void Require(DataDirectory directory, NodeIdentity identity)
     {
         string path = PathIn(directory);
-        if (!directory.Disk.FileExists(path))
+        if (!ToleratesFile(directory) || !directory.Disk.FileExists(path))
             return;
         using IStorageFile file = directory.Disk.Open(path, FileOpenMode.Existing);
         Span<byte> bytes = stackalloc byte[BytesMax];
@@ -40,7 +40,7 @@ internal static class LogOwner
             directory.Disk.Replace(PathIn(directory), Encoding.UTF8.GetBytes(Describe(identity) + "\n"));
     }
 
-    /// <summary>An application's own store may refuse unknown files. So does the first release, which can still open some journals.</summary>
+    /// <summary>An application's own store may refuse unknown files. So does the first release, which can open some journals.</summary>
     private static bool ToleratesFile(DataDirectory directory) => LogStoreType.Of(directory) is { } type
         && (type != "journal" || directory.Disk.FileExists(Path.Combine(directory.LogPath, NewestSegment.FileName)));
 

@@ -103,6 +103,15 @@ public sealed class SnapshotStore(IDisk disk, string directory)
         return disk.FileExists(path) ? Verify(group, position, path) : null;
     }
 
+    /// <exception cref="InvalidSnapshotException">The snapshot is of another cluster.</exception>
+    internal void RequireOwn(StoredSnapshot snapshot)
+    {
+        if (Cluster?.Invoke() is { } own && snapshot.Header.ClusterGuid != own)
+            throw new InvalidSnapshotException(
+                $"The snapshot file {snapshot.Path} is of the cluster {snapshot.Header.ClusterGuid}, and node.json names the cluster "
+                + $"{own}. Is the wrong volume mounted?");
+    }
+
     /// <summary>Opens the content that <see cref="SnapshotWriter"/> was given. Every byte is read and checked while it is used.</summary>
     /// <exception cref="InvalidSnapshotException">It is damaged.</exception>
     public SnapshotContent OpenContent(StoredSnapshot snapshot) => new(disk.Open(snapshot.Path, FileOpenMode.Existing));
@@ -248,10 +257,7 @@ public sealed class SnapshotStore(IDisk disk, string directory)
     private StoredSnapshot Verify(GroupId group, LogPosition position, string path)
     {
         StoredSnapshot snapshot = SnapshotFile.Verify(disk, path);
-        if (Cluster?.Invoke() is { } own && snapshot.Header.ClusterGuid != own)
-            throw new InvalidSnapshotException(
-                $"The snapshot file {path} is of the cluster {snapshot.Header.ClusterGuid}, and node.json names the cluster {own}. "
-                + "Is the wrong volume mounted? Put this node's own files back.");
+        RequireOwn(snapshot);
         return snapshot.IsOf(group, position)
             ? snapshot
             : throw new InvalidSnapshotException(
