@@ -62,12 +62,13 @@ internal sealed class IndirectWrites(SourceValues source)
         }
     }
 
-    /// <summary>Whether a value is stored through <c>ref</c>, or into a struct's <c>this</c>.</summary>
+    /// <summary>Whether a value is stored through <c>ref</c>, or into a struct's <c>this</c>. A callee may only read it.</summary>
     private static bool IsAssignedReference(IOperation operation) =>
         operation is ILocalReferenceOperation { Local.RefKind: RefKind.Ref } or IInvocationOperation { TargetMethod.ReturnsByRef: true }
             or IInstanceReferenceOperation { Type.IsValueType: true }
+            or IParameterReferenceOperation { Parameter.RefKind: RefKind.Ref, Type.IsValueType: true }
         && StateWrites.IsTarget(operation)
-        && operation.Parent is not ISimpleAssignmentOperation { IsRef: true };
+        && operation.Parent is not (ISimpleAssignmentOperation { IsRef: true } or IArgumentOperation { Parameter.RefKind: RefKind.Ref });
 
     /// <summary>Where a <c>ref</c> variable points; null if that changes.</summary>
     private static IOperation? ReferentOf(ILocalSymbol local, Body body)
@@ -109,6 +110,7 @@ internal sealed class IndirectWrites(SourceValues source)
                 .FirstOrDefault(static root => root is not null && IsState(root)),
             ILocalReferenceOperation { Local: { RefKind: RefKind.Ref, IsForEach: true } local } => In(Body.Unwrap(body.SourceOf(local))),
             ILocalReferenceOperation { Local: { RefKind: RefKind.Ref } local } => RootOfVariable(ReferentOf(local, body), body, depth + 1),
+            IParameterReferenceOperation { Parameter: { RefKind: RefKind.Ref, Type.IsValueType: true } parameter } => parameter,
             IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ContainingTypeInstance } => body.Owner,
             _ => null,
         };
@@ -142,15 +144,17 @@ internal sealed class IndirectWrites(SourceValues source)
             Views.ChangedBy(call),
         IInvocationOperation call => InputsChangedBy(ExtensionBlocks.Callee(call))
             .Select(input => Passed(call, input))
-            .Where(passed => IsShared(Body.Unwrap(passed)?.Type) || IsOwnStruct(passed, call)),
+            .Where(passed => IsShared(Body.Unwrap(passed)?.Type) || IsStructByReference(passed, call)),
         _ => [],
     };
 
     private static bool IsInSource(IMethodSymbol method) => method.Locations.Any(static location => location.IsInSource);
 
-    /// <summary>A struct is passed by reference only to its own methods. An argument with <c>ref</c> counts as assigned.</summary>
-    private static bool IsOwnStruct(IOperation? passed, IInvocationOperation call) =>
-        passed == call.Instance && call.TargetMethod.ContainingType.IsValueType;
+    /// <summary>A member or an element that is passed with <c>ref</c> counts as assigned already.</summary>
+    private static bool IsStructByReference(IOperation? passed, IInvocationOperation call) => passed == call.Instance
+        ? call.TargetMethod.ContainingType.IsValueType
+        : passed is (ILocalReferenceOperation or IParameterReferenceOperation or IInstanceReferenceOperation or IInvocationOperation)
+            and { Parent: IArgumentOperation { Parameter.RefKind: RefKind.Ref } };
 
     private ISymbol[] InputsChangedBy(IMethodSymbol method)
     {

@@ -42,6 +42,9 @@ public sealed class QueryWriteByReferenceTests
             private ref long Cell(int i) => ref _cells[i];
             private static void Zero(Span<long> cells) => cells.Clear();
             private static bool Try(Bucket copy) => copy.Take();
+            private static long Peek(ref Bucket bucket) => bucket.Tokens;
+            private static void Drain(ref Bucket bucket) => bucket.Take();
+            private static void Raise(ref long cell) => cell++;
 
         """;
 
@@ -58,8 +61,11 @@ public sealed class QueryWriteByReferenceTests
     [InlineData("ref long cell = ref _cells[0]; ++⟦cell⟧;")]
     [InlineData("ref Tenant tenant = ref _tenants[0]; ⟦tenant⟧ = new();")]
     [InlineData("⟦Cell(1)⟧++;")]
+    [InlineData("⟦Raise(ref Cell(1))⟧;")]
+    [InlineData("ref Bucket bucket = ref _buckets[0]; ⟦Drain(ref bucket)⟧;")]
     [InlineData("ref Bucket bucket = ref CollectionsMarshal.GetValueRefOrNullRef(_byName, key); ⟦bucket.Tokens⟧ = 5;")]
-    [InlineData("ref var one = ref CollectionsMarshal.GetValueRefOrNullRef(_byName, key); if (!Unsafe.IsNullRef(ref one)) ⟦one.Take()⟧;")]
+    [InlineData(
+        "ref var one = ref CollectionsMarshal.GetValueRefOrNullRef(_byName, key); if (!Unsafe.IsNullRef(ref one)) ⟦one.Take()⟧;")]
     [InlineData("foreach (ref Bucket bucket in _buckets.AsSpan()) ⟦bucket.Tokens⟧ = 0;")]
     [InlineData("foreach (Tenant tenant in _tenants.AsSpan()) ⟦tenant.Take()⟧;")]
     [InlineData("Span<long> cells = _cells; ⟦cells[1]⟧++;")]
@@ -93,6 +99,8 @@ public sealed class QueryWriteByReferenceTests
     [InlineData("ref readonly Bucket bucket = ref _buckets[0]; bucket.Take();")]
     [InlineData("ReadOnlySpan<Bucket> buckets = _buckets; buckets[0].Take(); buckets[^1].Take();")]
     [InlineData("ref Bucket bucket = ref CollectionsMarshal.GetValueRefOrNullRef(_byName, key); _ = Unsafe.IsNullRef(ref bucket);")]
+    [InlineData("ref long first = ref _cells[0]; _ = Unsafe.Add(ref first, 1); ref Bucket bucket = ref _one; Peek(ref bucket);")]
+    [InlineData("Bucket copy = _one; Drain(ref copy); long cell = _cells[0]; Raise(ref cell);")]
     [InlineData("long own = 0; ref long cell = ref _cells[0]; cell = ref own; cell++;")]
     [InlineData("ref long largest = ref _cells[0]; largest = ref _cells[1]; _ = largest;")]
     [InlineData("Span<long> copy = stackalloc long[4]; _cells.CopyTo(copy); copy.Sort(); copy[0] = 1; Zero(copy);")]

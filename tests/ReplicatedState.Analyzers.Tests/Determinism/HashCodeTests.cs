@@ -24,6 +24,7 @@ public sealed class HashCodeTests
     [InlineData(
         "[Command] public bool Do(string a) => "
         + "EqualityComparer<string>.Create(StringComparer.Ordinal.Equals, StringComparer.Ordinal.GetHashCode).Equals(a, a);")]
+    [InlineData("[Command] public void Do() => _ = EqualityComparer<string>.Create((a, b) => a == b, a => string.GetHashCode(a));")]
     [InlineData("static int GetHashCode(string key) => key.Length; [Command] public int Do(string key) => GetHashCode(key);")]
     public Task A_hash_code_for_a_hash_table_or_of_the_application_is_not_reported(string members) =>
         Diagnosis.IsSilentAsync(new DeterminismAnalyzer(), Machine(members));
