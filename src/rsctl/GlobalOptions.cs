@@ -18,8 +18,7 @@ internal static class GlobalOptions
     };
 
     private static readonly Option<string> Format =
-        new Option<string>("--output", "-o") { Description = "The format of the result.", Recursive = true }
-            .AcceptOnlyFromAmong("table", "json");
+        new Option<string>("--output", "-o") { Description = "The format of the result.", Recursive = true }.OneOf("table", "json");
 
     private static readonly Option<string> Timeout = Text("--timeout", "time", "How long to wait. Default: 30s; 5m for a snapshot.");
     private static readonly Option<string> ApiKey = Text("--api-key", "key", "An API key or a token. Other users can see a command line.");

@@ -17,7 +17,7 @@ internal static class LogStores
     {
         Description = "The log store. auto: the one that wrote the directory, and zonetree for a new one.",
         DefaultValueFactory = static _ => "auto",
-    }.AcceptOnlyFromAmong("auto", "zonetree", "journal", "postgres");
+    }.OneOf("auto", "zonetree", "journal", "postgres");
 
     public static ILogStore Open(DataDirectory directory, string type)
     {

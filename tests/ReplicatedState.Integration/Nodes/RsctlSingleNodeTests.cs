@@ -36,7 +36,7 @@ public sealed class RsctlSingleNodeTests : IDisposable
                 Assert.Equal(["system", "north", South], status["groups"].Each("name"));
             }
 
-            string pages = await RunAsync("log", "dump", "-g", "north", "--from", "5", "--limit", "1050", "-o", "json").SucceedsAsync();
+            string pages = await RunAsync("log", "dump", "-g", "north", "--from", "5", "--limit", "1050", "-o", "JSON").SucceedsAsync();
             Assert.Equal(Enumerable.Range(5, 1050), pages.Trim().Split('\n').Select(static line => (int)JsonNode.Parse(line)!["index"]!));
             string link = File.CreateSymbolicLink(Path.Combine(_directory, "latest"), backup).FullName;
             await RunAsync("snapshot", "save", link).SucceedsAsync();
@@ -44,7 +44,8 @@ public sealed class RsctlSingleNodeTests : IDisposable
 
         Assert.Matches($"{South} +meter +1 ", await RunAsync("snapshot", "inspect", backup).SucceedsAsync());
         await RunAsync("snapshot", "restore", backup, "--data", Path.Combine(_directory, "first")).FailsAsync(1, "isn't empty");
-        await RunAsync("snapshot", "restore", backup, "--data", Path.Combine(_directory, "second")).SucceedsAsync();
+        await RunAsync("snapshot", "restore", backup, "--data", Path.Combine(_directory, "second"), "--store", "ZoneTree")
+            .SucceedsAsync();
         await File.AppendAllTextAsync(backup, "\n");
         await RunAsync("snapshot", "verify", backup).FailsAsync(1, "is damaged");
 
@@ -68,6 +69,7 @@ public sealed class RsctlSingleNodeTests : IDisposable
     [Theory]
     [InlineData(5, "can't be reached", "status")]
     [InlineData(2, "is no endpoint", "status", "-e", "127.0.0.1:port")]
+    [InlineData(2, "--output is 'yaml', and must be one of: table, json", "status", "-o", "yaml")]
     [InlineData(2, "write 5s", "status", "--timeout", "5")]
     [InlineData(2, "(--ca-file) can't be used: the file doesn't exist", "status", "--ca-file", "missing.pem")]
     [InlineData(2, "write host:port", "member", "add", "n4", "127.0.0.1")]
