@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Collections.Immutable;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Apply;
 using ReplicatedState.Runtime.Groups;
@@ -11,6 +12,8 @@ namespace ReplicatedState.Runtime;
 /// <summary>Takes clients' calls: admits them to their group, or refuses them before they can reach a log. Any thread.</summary>
 internal sealed class CallIntake(NodeParts parts) : IRequestSink
 {
+    private const int NamesShownMax = 10;
+
     private readonly NodeContext _node = parts.Node;
 
     /// <summary>Takes a call. It ends with a reply in any case.</summary>
@@ -173,7 +176,15 @@ internal sealed class CallIntake(NodeParts parts) : IRequestSink
         else if (expected)
             Reject(request, ReplyStatus.NoLeader, WhyNotRunYet());
         else
-            RejectUnknown(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.");
+            RejectUnknown(request, ReplyStatus.UnknownMachine, $"The cluster hosts no machine '{request.Machine}'.{HostedNames()}");
+    }
+
+    private string HostedNames()
+    {
+        ImmutableSortedDictionary<string, ClusterGroup> groups = parts.View.State.Groups;
+        string names = string.Join(", ", groups.Keys.Take(NamesShownMax).Select(static name => $"'{name}'"));
+        string rest = groups.Count > NamesShownMax ? $", and {groups.Count - NamesShownMax} more" : "";
+        return groups.IsEmpty ? "" : $" It has {names}{rest}.";
     }
 
     /// <summary>A node that is out of touch may have missed a new machine or version. Its refusal would end every call for those.</summary>

@@ -129,6 +129,7 @@ public sealed class CallTests
         var unknown = new TestCall { Machine = "nobody" };
         node.Running!.Submit(unknown);
         Assert.Equal(ReplyStatus.UnknownMachine, unknown.Status);
+        Assert.Equal("The cluster hosts no machine 'nobody'. It has 'tally'.", unknown.Message);
         TestCall late = node.Command(Tally.Add("a", 1), deadlineMs: 0);
         cluster.RunUntil(() => late.IsComplete);
         Assert.Equal(ReplyStatus.DeadlineExceeded, late.Status);
