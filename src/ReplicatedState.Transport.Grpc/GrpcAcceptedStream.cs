@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.Client.Grpc;
@@ -21,6 +22,7 @@ internal sealed class GrpcAcceptedStream(
         new(static (_, _) => throw new NotSupportedException("This side only receives."), Deliver);
 
     private IMessageReceiver? _receiver;
+    private int _clientBytesMax;
 
     public string Peer => context.Peer;
 
@@ -38,6 +40,7 @@ internal sealed class GrpcAcceptedStream(
     public async Task ServeAsync(GrpcTransport transport, Func<IAcceptedStream, CancellationToken, Task> handler, bool mayUpgrade = true)
     {
         Current.Value = this;
+        _clientBytesMax = transport.Shared.Settings.ClientMessageBytesMax;
         if (!mayUpgrade || transport.Options.Announced is not { } upgrade || !upgrade.IsIn(Headers))
         {
             await handler(this, context.CancellationToken).ConfigureAwait(false);
@@ -54,11 +57,20 @@ internal sealed class GrpcAcceptedStream(
     public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation)
     {
         _receiver = receiver;
-        return new ValueTask<bool>(requests.MoveNext(cancellation));
+        return receiver is IPacedReceiver paced ? ReadInTurnAsync(paced, cancellation) : new(requests.MoveNext(cancellation));
     }
 
     public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation = default) =>
         new(responses.WriteAsync(message, cancellation));
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<bool> ReadInTurnAsync(IPacedReceiver receiver, CancellationToken cancellation)
+    {
+        long? length = await MessagePrefix.PeekLongAsync(Request.Request.BodyReader, _clientBytesMax, cancellation).ConfigureAwait(false);
+        if (length is not null)
+            await receiver.WaitForTurnAsync(length.Value, cancellation).ConfigureAwait(false);
+        return await requests.MoveNext(cancellation).ConfigureAwait(false);
+    }
 
     private static GrpcAcceptedStream Deliver(DeserializationContext message)
     {

@@ -80,6 +80,9 @@ public sealed class GrpcTransportOptions
     /// <inheritdoc cref="TransportSettings.AllReplyBytesMax"/>
     internal long AllReplyBytesMax { get; set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8;
 
+    /// <inheritdoc cref="TransportSettings.ArrivingBytesMax"/>
+    internal long ArrivingBytesMax { get; set; } = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16;
+
     /// <summary>
     /// The TLS settings for connections to peers: which certificates to accept and to present. Null, the default: HTTP/2 without TLS.
     /// </summary>
@@ -123,6 +126,7 @@ public sealed class GrpcTransportOptions
         CallsPerStreamMax = CallsPerStreamMax,
         ReplyBytesMax = ReplyBytesMax,
         AllReplyBytesMax = AllReplyBytesMax,
+        ArrivingBytesMax = ArrivingBytesMax,
         ClusterId = ClusterId,
         Security = Security,
         CompressionLevel = EnableCompression && CompressionLevel > 0 ? CompressionLevel : null,

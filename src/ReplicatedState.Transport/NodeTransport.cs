@@ -14,7 +14,10 @@ internal sealed class NodeTransport(TransportSettings settings, ILogger logger) 
     public TransportSettings Settings => settings;
 
     /// <summary>Shared by the client streams of all transports.</summary>
-    public ReplyBudget Replies { get; } = new(settings.AllReplyBytesMax);
+    public ReplyBudget Replies { get; } = new(settings.AllReplyBytesMax, settings.Connections.Time);
+
+    /// <inheritdoc cref="Replies"/>
+    public ArrivalBudget Arrivals { get; } = new(settings.ArrivingBytesMax, settings.Connections.Time);
 
     /// <summary>The receiver of the peers' streams; null before <see cref="Start"/>.</summary>
     public ITransportReceiver? Receiver => Volatile.Read(ref _receiver);

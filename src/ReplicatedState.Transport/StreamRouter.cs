@@ -1,6 +1,5 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
-using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -26,8 +25,7 @@ internal sealed class StreamRouter(NodeTransport transport, IRequestSink sink, I
         if (guard is not null && await guard.CheckAsync(stream.Request).ConfigureAwait(false) is { } refusal)
             throw new RpcException(refusal);
         using IDisposable? revocation = guard?.Watch(stream.Request, stream.Dispose);
-        int overhead = lane is null ? ClientRequestCodec.OverheadMax : FramesMessage.OverheadMax;
-        stream.ReceivedBytesMax = ConnectionSettings.WithOverhead(transport.Settings.MaxMessageSize, overhead);
+        stream.ReceivedBytesMax = lane is null ? transport.Settings.ClientMessageBytesMax : transport.Settings.Connections.ReceivedBytesMax;
         await (lane is null ? _clients.ServeAsync(stream, cancellation) : _peers.ServeAsync(lane.Value, stream, cancellation))
             .ConfigureAwait(false);
     }

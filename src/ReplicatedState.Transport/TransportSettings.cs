@@ -1,4 +1,5 @@
 using ReplicatedState.Client.Connections;
+using ReplicatedState.Client.Wire;
 using ReplicatedState.Transport.Peers;
 
 namespace ReplicatedState.Transport;
@@ -16,6 +17,9 @@ internal sealed record TransportSettings
     /// already must be replicated.
     /// </summary>
     public int FrameSizeMax => Math.Max(MaxMessageSize, FrameSizeLeast);
+
+    /// <summary>The largest message of a client, with the fields around its call.</summary>
+    public int ClientMessageBytesMax => ConnectionSettings.WithOverhead(MaxMessageSize, ClientRequestCodec.OverheadMax);
 
     /// <summary>How long the other end may take to send or answer a greeting.</summary>
     public required TimeSpan Timeout { get; init; }
@@ -39,6 +43,9 @@ internal sealed record TransportSettings
 
     /// <summary>The same for all client streams together.</summary>
     public required long AllReplyBytesMax { get; init; }
+
+    /// <summary>The bytes of clients' long messages that are read at once.</summary>
+    public required long ArrivingBytesMax { get; init; }
 
     /// <summary>The <c>cluster_id</c> that clients are told; null for none.</summary>
     public string? ClusterId { get; init; }

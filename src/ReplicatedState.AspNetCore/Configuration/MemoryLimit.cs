@@ -10,6 +10,9 @@ internal sealed record MemoryLimit(long HeapBytes)
     /// <summary>In a container, the runtime limits the heap to three quarters of the container's memory.</summary>
     public static MemoryLimit OfThisProcess { get; } = new(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
+    /// <summary>The window of an HTTP/2 stream. All clients may fill theirs at once, and a small heap has little to spare.</summary>
+    public int StreamWindowBytes => HeapBytes >= AmpleBytes ? 4 << 20 : (int)Math.Max(128 << 10, HeapBytes / 512);
+
     /// <summary>The size in this heap of a buffer with a usual size.</summary>
     public long Fit(long bytes) => HeapBytes >= AmpleBytes ? bytes : Math.Max(BufferBytesMin, bytes * HeapBytes / AmpleBytes);
 

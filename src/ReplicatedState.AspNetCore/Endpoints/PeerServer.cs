@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
+using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -48,7 +49,9 @@ internal sealed class PeerServer(
 {
     private const string UntracedName = "PeerServer";
     private const int AirPlayPort = 7000;
-    private const int StreamWindowBytes = 4 * 1024 * 1024;
+
+    /// <summary>A probe needs no credentials, and holds only the name of a service.</summary>
+    private const int ProbeBytesMax = 1024;
 
     /// <summary>The node has closed by then, so only its last replies are under way. A caller that stalls must not hold the stop.</summary>
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(3);
@@ -128,6 +131,7 @@ internal sealed class PeerServer(
         builder.Services.AddSingleton<GrpcHealthService>();
         builder.Services.AddSingleton(clock);
         builder.Services.AddReplicatedStateGrpcTransport();
+        builder.Services.Configure<GrpcServiceOptions<GrpcHealthService>>(static grpc => grpc.MaxReceiveMessageSize = ProbeBytesMax);
         WebApplication app = builder.Build();
         app.Use(next => context => guard.AnswerAsync(context, next));
         app.MapReplicatedStatePeers();
@@ -142,15 +146,19 @@ internal sealed class PeerServer(
         TransportSection section = configuration.Options.Transport;
         var limit = new ConnectionLimit(section.MaxConnections, configuration.Options.OtherNodes, TimeProvider.System);
         kestrel.AddServerHeader = false;
-        kestrel.Limits.Http2.InitialStreamWindowSize = StreamWindowBytes;
-        kestrel.Limits.Http2.InitialConnectionWindowSize = 2 * StreamWindowBytes;
+
+        // A stream that waits for its turn fills its window. A proxy may put the peers' streams on the same connection, so the connection's
+        // window must outlast all of those. Kestrel renews it only after half of it was read.
+        Http2Limits http2 = kestrel.Limits.Http2;
+        http2.InitialStreamWindowSize = MemoryLimit.OfThisProcess.StreamWindowBytes;
+        http2.InitialConnectionWindowSize = 2 * http2.MaxStreamsPerConnection * http2.InitialStreamWindowSize;
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
         if (section.KeepAlive)
         {
-            kestrel.Limits.Http2.KeepAlivePingDelay = ConnectionSettings.AtMostADay(section.KeepAliveInterval);
-            kestrel.Limits.Http2.KeepAlivePingTimeout = ConnectionSettings.AtMostADay(section.KeepAliveTimeout);
+            http2.KeepAlivePingDelay = ConnectionSettings.AtMostADay(section.KeepAliveInterval);
+            http2.KeepAlivePingTimeout = ConnectionSettings.AtMostADay(section.KeepAliveTimeout);
         }
 
         List<ListenOptions> endpoints = ServerEndpoints.ListenOptionsOf(kestrel);

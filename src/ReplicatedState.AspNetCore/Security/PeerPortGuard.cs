@@ -1,4 +1,3 @@
-using System.Globalization;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -9,6 +8,7 @@ using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport;
 using ReplicatedState.Transport.Clients;
+using ReplicatedState.Transport.Grpc.Clients;
 using GrpcStatus = Grpc.Core.Status;
 
 namespace ReplicatedState.AspNetCore.Security;
@@ -21,7 +21,6 @@ internal sealed partial class PeerPortGuard(
     NodeSecurity security, CallerAuthentication callers, OpenAccess open, ILogger<PeerPortGuard> logger) : IStreamGuard
 {
     private const string PeerService = "/replicatedstate.peer.";
-    private const string ErrorTrailer = "consensus-error";
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
     private readonly Lock _gate = new();
     private readonly Dictionary<string, long> _logged = [];
@@ -31,7 +30,8 @@ internal sealed partial class PeerPortGuard(
     {
         if (await CheckAsync(context).ConfigureAwait(false) is { } refusal)
         {
-            Refuse(context, refusal.StatusCode, refusal.Detail);
+            string error = refusal.StatusCode == StatusCode.PermissionDenied ? "CONSENSUS_ACCESS_DENIED" : "CONSENSUS_UNAUTHENTICATED";
+            RefusalStatus.Answer(context.Response, new RpcException(refusal, new Metadata { { RefusalStatus.ErrorTrailer, error } }));
             return;
         }
 
@@ -111,16 +111,6 @@ internal sealed partial class PeerPortGuard(
             caller.IsMember,
             caller.Role >= AccessRole.Operator ? null : $"'{caller.Name}' has the role viewer, which permits queries and no commands."));
         return null;
-    }
-
-    /// <summary>Answers with a gRPC status, which is in the headers if there is no message.</summary>
-    private static void Refuse(HttpContext context, StatusCode status, string message)
-    {
-        context.Response.ContentType = "application/grpc";
-        context.Response.Headers["grpc-status"] = ((int)status).ToString(CultureInfo.InvariantCulture);
-        context.Response.Headers["grpc-message"] = Uri.EscapeDataString(message);
-        context.Response.Headers[ErrorTrailer] =
-            status == StatusCode.PermissionDenied ? "CONSENSUS_ACCESS_DENIED" : "CONSENSUS_UNAUTHENTICATED";
     }
 
     /// <summary>Logs a refusal once a minute for each address, because refused nodes and clients try again and again.</summary>

@@ -106,21 +106,25 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
             }
 
             Volatile.Write(ref _silentChecks, 0);
-            TcpFrameKind? kind = Handle(read, expected, receiver);
+            TcpFrameKind? kind = Handle(read, expected, receiver, out int length);
             if (kind is null or TcpFrameKind.Message)
                 Volatile.Write(ref _hasReceived, true);
             if (kind == expected && !toEnd)
                 return true;
+            if (kind is null && length > ClientProtocol.BatchSizeTarget && receiver is IPacedReceiver paced)
+                await paced.WaitForTurnAsync(length, cancellation).ConfigureAwait(false);
         }
 
         return _end.Value.StatusCode == StatusCode.OK ? false : throw new RpcException(_end.Value);
     }
 
-    /// <summary>Handles the first frame and returns its kind; null if it is incomplete.</summary>
-    private TcpFrameKind? Handle(in ReadResult read, TcpFrameKind expected, IMessageReceiver? receiver)
+    /// <summary>Handles the first frame and returns its kind; null if it is incomplete, with the length that it announces.</summary>
+    private TcpFrameKind? Handle(in ReadResult read, TcpFrameKind expected, IMessageReceiver? receiver, out int length)
     {
+        length = 0;
         if (!TcpProtocol.TryRead(read.Buffer, ReceivedBytesMax, out TcpFrameKind kind, out ReadOnlySequence<byte> body))
         {
+            length = TcpProtocol.AnnouncedLength(read.Buffer);
             input.AdvanceTo(read.Buffer.Start, read.Buffer.End);
             return read.IsCompleted ? throw Closed() : null;
         }

@@ -79,6 +79,13 @@ internal static class TcpProtocol
         return true;
     }
 
+    /// <summary>The length of the body of a frame that <see cref="TryRead"/> has found incomplete; 0 if its header is.</summary>
+    public static int AnnouncedLength(in ReadOnlySequence<byte> bytes)
+    {
+        var reader = new SequenceReader<byte>(bytes);
+        return bytes.Length >= HeaderSize && reader.TryReadLittleEndian(out int length) ? length : 0;
+    }
+
     /// <summary>Encodes headers as protobuf fields: each name, then its value.</summary>
     public static WireMessage Encode(Metadata headers)
     {

@@ -66,3 +66,10 @@ internal interface IMessageReceiver
     /// <summary>Handles a message. Its memory is valid only during the call.</summary>
     void OnMessage(in ReadOnlySequence<byte> message);
 }
+
+/// <summary>A receiver that decides when a message above <see cref="ClientProtocol.BatchSizeTarget"/> is read.</summary>
+internal interface IPacedReceiver : IMessageReceiver
+{
+    /// <summary>Such a message has begun to arrive. The stream reads on when the task has ended. Later calls for it end at once.</summary>
+    ValueTask WaitForTurnAsync(long length, CancellationToken cancellation);
+}

@@ -38,6 +38,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
     private Task<WireMessage> SubmitAsync(RequestKind kind, UnaryCall call, ServerCallContext context)
     {
         HttpContext request = context.GetHttpContext();
+        UnaryArrival.End(request);
         if (!_acceptor.TryAdmit(request))
             throw RefusalStatus.TooManyClients();
         call.Kind = kind;

@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Text;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Runtime.Requests;
@@ -40,6 +42,19 @@ internal static class RefusalStatus
     public static RpcException TooManyClients() => new(
         new Status(StatusCode.Unavailable, ClientProtocol.Full),
         new Metadata { { ErrorTrailer, new OverloadedException(ClientProtocol.Full).Code } });
+
+    /// <summary>Refuses a call that the node has no room to read.</summary>
+    public static RpcException TooManyArrivals() =>
+        ToRpcException(new NodeReply { Status = ReplyStatus.Overloaded, Message = "Too many bytes of large calls arrive at this node." });
+
+    /// <summary>Refuses a request before the gRPC library has seen it. Without a message, status and trailers are headers.</summary>
+    public static void Answer(HttpResponse response, RpcException refusal)
+    {
+        response.ContentType = "application/grpc";
+        response.Headers["grpc-status"] = ((int)refusal.StatusCode).ToString(CultureInfo.InvariantCulture);
+        response.Headers["grpc-message"] = Uri.EscapeDataString(refusal.Status.Detail);
+        response.Headers[ErrorTrailer] = refusal.Trailers.GetValue(ErrorTrailer);
+    }
 
     /// <summary>
     /// With <c>Unavailable</c>, <c>ResourceExhausted</c> and <c>DeadlineExceeded</c>, the command was definitely not executed. Only

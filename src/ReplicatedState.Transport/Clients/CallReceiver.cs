@@ -8,9 +8,17 @@ using ReplicatedState.Runtime.Scheduling;
 namespace ReplicatedState.Transport.Clients;
 
 /// <summary>Passes the calls in the messages of one client stream to the node.</summary>
-internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream replies, ClientIdentity caller, int replySizeMax)
-    : IMessageReceiver
+internal sealed class CallReceiver(
+    IRequestSink node, IClock clock, ArrivalBudget arrivals, ReplyStream replies, ClientIdentity caller, int replySizeMax)
+    : IPacedReceiver, IDisposable
 {
+    private ArrivalTurn? _turn;
+
+    public async ValueTask WaitForTurnAsync(long length, CancellationToken cancellation) =>
+        _turn ??= await arrivals.EnterAsync(length, cancellation).ConfigureAwait(false);
+
+    public void Dispose() => EndTurn();
+
     /// <summary>Takes a <c>RequestBatch</c> of <c>client.proto</c>.</summary>
     /// <exception cref="InvalidDataException">The bytes aren't a valid message. None of its calls was submitted.</exception>
     public void OnMessage(in ReadOnlySequence<byte> message)
@@ -38,7 +46,14 @@ internal sealed class CallReceiver(IRequestSink node, IClock clock, ReplyStream 
         finally
         {
             slab.Release();
+            EndTurn();
         }
+    }
+
+    private void EndTurn()
+    {
+        _turn?.Dispose();
+        _turn = null;
     }
 
     private static bool IsCommand(in ClientRequestFields fields) => fields.Kind == (ulong)RequestKind.Command;

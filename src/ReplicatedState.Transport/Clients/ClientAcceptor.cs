@@ -44,9 +44,11 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             throw new RpcException(new Status(StatusCode.Unavailable, ClientProtocol.Full));
         using var writingEnds = new CancellationTokenSource();
         Task writing = WriteAsync(replies, stream, ending, writingEnds.Token);
+        using var eviction = new StallEviction(transport.Replies, replies, ending);
         try
         {
-            var calls = new CallReceiver(node, clock, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
+            using var calls = new CallReceiver(
+                node, clock, transport.Arrivals, replies, ClientIdentity.Of(stream.Request), ReplySizeMax(stream.Request));
             await stream.ReadAllAsync(calls, ending.Token).ConfigureAwait(false);
             replies.EndWhenAnswered();
             await writing.WaitAsync(ending.Token).ConfigureAwait(false);
@@ -58,7 +60,10 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
         {
-            LogEnded(logger, stream.Peer, e.Message);
+            if (eviction.HasEvicted)
+                LogStalled(logger, stream.Peer);
+            else
+                LogEnded(logger, stream.Peer, e.Message);
             throw new RpcException(new Status(StatusCode.Unavailable, "The node ended the stream."));
         }
         finally
@@ -144,4 +149,11 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
 
     [LoggerMessage(72, LogLevel.Debug, "The stream of the client at {Peer} ended: {Reason}")]
     private static partial void LogEnded(ILogger logger, string peer, string reason);
+
+    [LoggerMessage(
+        74,
+        LogLevel.Warning,
+        "Closed the stream of the client at {Peer}, because it reads its replies too slowly, and other clients need their memory. "
+            + "Check that client and its network, or raise this process's memory limit.")]
+    private static partial void LogStalled(ILogger logger, string peer);
 }

@@ -2,18 +2,35 @@ namespace ReplicatedState.Transport.Clients;
 
 /// <summary>Counts the replies of all client streams of a node, whose own limits add up to more than a heap. Any thread.</summary>
 /// <param name="bytesMax">The limit. A reply takes up to three times its size, with its pooled buffer and gRPC's copy.</param>
-internal sealed class ReplyBudget(long bytesMax)
+/// <param name="time">Measures how long a stream has stalled.</param>
+internal sealed class ReplyBudget(long bytesMax, TimeProvider time)
 {
     /// <summary>A full page of events or items, with its framing.</summary>
     private const int PageBytesMax = 300 * 1024;
 
+    private static readonly TimeSpan NoticeInterval = TimeSpan.FromSeconds(1);
     private long _bytes;
+    private long _nextNoticeAt = long.MinValue;
+
+    /// <summary>A stream that holds nothing was refused a result. Raised at most once a second, under that stream's lock.</summary>
+    public event Action? Exhausted;
+
+    public TimeProvider Time => time;
 
     /// <summary>Counts bytes, or, with a negative number, those that were written or dropped.</summary>
     public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
 
     /// <summary>The second half is for streams that hold nothing. Slow clients must not stop those, so a page always fits.</summary>
-    public bool HasRoomFor(int resultBytes, long bytesOfStream) => bytesOfStream == 0
-        ? resultBytes <= PageBytesMax || Interlocked.Read(ref _bytes) < bytesMax
-        : Interlocked.Read(ref _bytes) < bytesMax / 2;
+    public bool HasRoomFor(int resultBytes, long bytesOfStream)
+    {
+        if (bytesOfStream > 0)
+            return Interlocked.Read(ref _bytes) < bytesMax / 2;
+        if (resultBytes <= PageBytesMax || Interlocked.Read(ref _bytes) < bytesMax)
+            return true;
+        (long now, long next) = (time.GetTimestamp(), Volatile.Read(ref _nextNoticeAt));
+        long following = now + (long)(NoticeInterval.TotalSeconds * time.TimestampFrequency);
+        if (now >= next && Interlocked.CompareExchange(ref _nextNoticeAt, following, next) == next)
+            Exhausted?.Invoke();
+        return false;
+    }
 }

@@ -24,12 +24,16 @@ internal sealed class ReplyStream(
     /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
     public const long UsualBytesMax = 32 * 1024 * 1024;
 
+    /// <summary>Less than a call's default timeout, so that the retries of other clients outlast a stalled stream.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
+
     private readonly Lock _gate = new();
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
     private string _sentMembers = "";
     private int _writingBytes;
     private long _countedBytes;
+    private long _progressAt;
     private int _unanswered;
     private int _watches;
     private bool _endsWhenAnswered;
@@ -39,6 +43,10 @@ internal sealed class ReplyStream(
 
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
+
+    /// <summary>Whether the stream holds more than a batch, and has finished no write for long. Takes no lock.</summary>
+    public bool IsStalled => Volatile.Read(ref _countedBytes) > ClientProtocol.BatchSizeTarget
+        && budget?.Time.GetElapsedTime(Volatile.Read(ref _progressAt)) >= StallTimeout;
 
     private long QueuedBytes
     {
@@ -186,7 +194,7 @@ internal sealed class ReplyStream(
                     lock (_gate)
                     {
                         (_unanswered, _writingBytes) = (_unanswered - message.Items, 0);
-                        Count();
+                        Count(hasWritten: true);
                     }
                 }
             }
@@ -227,13 +235,15 @@ internal sealed class ReplyStream(
     }
 
     /// <summary>Tells the budget what this stream holds. A few small replies don't count, so most calls don't touch it.</summary>
-    private void Count()
+    private void Count(bool hasWritten = false)
     {
         long held = _outgoing.QueuedBytes + _writingBytes;
         long counted = _ended || held <= ClientProtocol.SmallResultMax ? 0 : held;
+        if (budget is not null && counted > 0 && (hasWritten || _countedBytes == 0))
+            Volatile.Write(ref _progressAt, budget.Time.GetTimestamp());
         if (counted != _countedBytes)
             budget?.Add(counted - _countedBytes);
-        _countedBytes = counted;
+        Volatile.Write(ref _countedBytes, counted);
     }
 
     private bool TryTake(out WireMessage? message)

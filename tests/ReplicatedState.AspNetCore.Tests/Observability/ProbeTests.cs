@@ -165,6 +165,9 @@ public sealed class ProbeTests
         Assert.Equal("Serving", $"{(await health.CheckAsync(new() { Service = "live" })).Status}");
         RpcException unknown = await Assert.ThrowsAsync<RpcException>(() => health.CheckAsync(new() { Service = "x" }).ResponseAsync);
         Assert.Equal(StatusCode.NotFound, unknown.StatusCode);
+        RpcException large =
+            await Assert.ThrowsAsync<RpcException>(() => health.CheckAsync(new() { Service = new('x', 2000) }).ResponseAsync);
+        Assert.Equal(StatusCode.ResourceExhausted, large.StatusCode);
         await node.StopAsync();
         Assert.Null(await NextAsync());
 

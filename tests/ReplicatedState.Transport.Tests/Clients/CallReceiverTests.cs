@@ -92,9 +92,12 @@ public sealed class CallReceiverTests
     private static byte[] Batch(ClientRequest call, int times) =>
         new RequestBatch { Requests = { Enumerable.Repeat(call, times) } }.ToByteArray();
 
-    private void Receive(ScriptedNode node, byte[] message) =>
-        new CallReceiver(node, _clock, _replies, new ClientIdentity("client", false, null), int.MaxValue)
-            .OnMessage(new ReadOnlySequence<byte>(message));
+    private void Receive(ScriptedNode node, byte[] message)
+    {
+        var arrivals = new ArrivalBudget(long.MaxValue, TimeProvider.System);
+        using var receiver = new CallReceiver(node, _clock, arrivals, _replies, new ClientIdentity("client", false, null), int.MaxValue);
+        receiver.OnMessage(new ReadOnlySequence<byte>(message));
+    }
 
     private sealed class SetClock : IClock
     {

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
@@ -63,7 +64,7 @@ public sealed class ReplyStreamTests
     [Fact]
     public void Slow_clients_share_half_of_the_budget_and_the_rest_serves_one_result_for_each_further_client()
     {
-        var budget = new ReplyBudget(16 << 20);
+        var budget = new ReplyBudget(16 << 20, TimeProvider.System);
         ReplyStream[] streams = [.. Enumerable.Range(0, 11).Select(_ => new ReplyStream(unansweredMax: 1000, budget: budget))];
         foreach (ReplyStream stream in streams)
             WriteResults(stream, 20);
@@ -79,7 +80,7 @@ public sealed class ReplyStreamTests
     [InlineData(false)]
     public async Task A_result_takes_room_in_the_budget_until_it_is_written_or_its_stream_ends(bool isWritten)
     {
-        var budget = new ReplyBudget(1 << 20);
+        var budget = new ReplyBudget(1 << 20, TimeProvider.System);
         var replies = new ReplyStream(unansweredMax: 10, budget: budget);
         var network = new StuckWriter();
         Task writing = replies.RunAsync(network, CancellationToken.None);
@@ -100,6 +101,36 @@ public sealed class ReplyStreamTests
         Assert.True(budget.HasRoomFor(1 << 20, bytesOfStream: 0));
         budget.Add(1);
         Assert.False(budget.HasRoomFor(1 << 20, bytesOfStream: 0));
+    }
+
+    [Fact]
+    public async Task A_stream_counts_as_stalled_only_while_it_holds_large_replies_and_writes_none()
+    {
+        var time = new FakeTimeProvider();
+        var replies = new ReplyStream(unansweredMax: 10, budget: new ReplyBudget(1 << 20, time));
+        var network = new StuckWriter();
+        Task writing = replies.RunAsync(network, CancellationToken.None);
+        time.Advance(ReplyStream.StallTimeout);
+        for (ulong id = 1; id <= 2; id++)
+        {
+            Assert.False(replies.IsStalled);
+            replies.Admit();
+            replies.Write(id, new NodeReply { Body = new byte[100_000] });
+        }
+
+        time.Advance(ReplyStream.StallTimeout);
+        Assert.True(replies.IsStalled);
+
+        await Wait.UntilAsync(() => network.Writes == 1, "the first write has begun");
+        network.ReleaseOne();
+        await Wait.UntilAsync(() => network.Writes == 2, "the second write has begun");
+        Assert.False(replies.IsStalled);
+
+        replies.EndWhenAnswered();
+        network.Release();
+        await writing.WaitAsync(Wait.Limit);
+        time.Advance(ReplyStream.StallTimeout);
+        Assert.False(replies.IsStalled);
     }
 
     [Fact]
@@ -185,7 +216,7 @@ public sealed class ReplyStreamTests
 
     private sealed class StuckWriter : IMessageStream
     {
-        private readonly TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private TaskCompletionSource _release = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public List<int> Items { get; } = [];
 
@@ -195,12 +226,15 @@ public sealed class ReplyStreamTests
 
         public void Release() => _release.SetResult();
 
+        public void ReleaseOne() => Interlocked.Exchange(ref _release, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
         public ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation) => throw new NotSupportedException();
 
         public ValueTask WriteAsync(IOutgoingMessage message, CancellationToken cancellation)
         {
+            Task released = Volatile.Read(ref _release).Task;
             Items.Add(((WireMessage)message).Items);
-            return new ValueTask(_release.Task);
+            return new ValueTask(released);
         }
     }
 }

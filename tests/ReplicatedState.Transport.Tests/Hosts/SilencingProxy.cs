@@ -20,6 +20,9 @@ internal sealed class SilencingProxy : IDisposable
 
     public string Address => _listener.LocalEndpoint.ToString()!;
 
+    /// <summary>After about so many bytes in one direction, a connection forwards no more there.</summary>
+    public long BytesBeforeStall { get; init; } = long.MaxValue;
+
     /// <summary>Silences the open connections for good. Later ones work.</summary>
     public void Silence() => Interlocked.Increment(ref _silences);
 
@@ -65,10 +68,13 @@ internal sealed class SilencingProxy : IDisposable
         async Task CopyAsync(Stream from, Stream to)
         {
             byte[] buffer = new byte[16 * 1024];
+            long forwarded = 0;
             while (await from.ReadAsync(buffer, end) is var read and > 0)
             {
                 if (!IsSilent())
                     await to.WriteAsync(buffer.AsMemory(0, read), end);
+                if ((forwarded += read) >= BytesBeforeStall)
+                    await Task.Delay(Timeout.Infinite, end);
             }
         }
     }
