@@ -26,16 +26,16 @@ public static class GrpcTransportEndpointExtensions
     {
         RouteGroupBuilder group = endpoints.MapGroup("");
         group.MapGrpcService<PeerService>();
-        group.MapGrpcService<ClientService>().Add(CountUnaryArrivals);
+        group.MapGrpcService<ClientService>().Add(LimitUnaryMemory);
         if (localPort is { } port)
             ((IEndpointConventionBuilder)group).Finally(endpoint => endpoint.RequestDelegate = OnlyOn(port, endpoint.RequestDelegate));
         return group;
     }
 
-    private static void CountUnaryArrivals(EndpointBuilder endpoint)
+    private static void LimitUnaryMemory(EndpointBuilder endpoint)
     {
         if (endpoint.Metadata.OfType<GrpcMethodMetadata>().Any(static grpc => grpc.Method.Type == MethodType.Unary))
-            endpoint.RequestDelegate = UnaryArrival.Before(
+            endpoint.RequestDelegate = UnaryRequest.Around(
                 endpoint.RequestDelegate!, endpoint.ApplicationServices.GetRequiredService<GrpcTransport>().Shared);
     }
 

@@ -10,7 +10,7 @@ namespace ReplicatedState.Transport.Grpc;
 internal static class MessagePrefix
 {
     /// <summary>A byte that tells whether the message is compressed, and four with its length.</summary>
-    private const int Size = 5;
+    public const int Size = 5;
 
     /// <summary>Waits for the prefix, and leaves it to the library.</summary>
     /// <returns>The message's length if it is longer than a batch and still arriving. Null otherwise, or if it will be refused.</returns>

@@ -38,7 +38,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
     private Task<WireMessage> SubmitAsync(RequestKind kind, UnaryCall call, ServerCallContext context)
     {
         HttpContext request = context.GetHttpContext();
-        UnaryArrival.End(request);
+        UnaryRequest.EndArrival(request);
         if (!_acceptor.TryAdmit(request))
             throw RefusalStatus.TooManyClients();
         call.Kind = kind;
@@ -46,6 +46,8 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);
         call.DeadlineMs = DeadlineOfCaller(context);
         call.Cancellation = context.CancellationToken;
+        call.Room = new UnaryReplyRoom(_acceptor, request);
+        request.Response.RegisterForDispose(call.Room);
         call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock.MonotonicMs);
         return call.Reply.WaitAsync(context.CancellationToken);
     }

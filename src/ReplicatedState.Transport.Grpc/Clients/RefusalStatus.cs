@@ -47,6 +47,10 @@ internal static class RefusalStatus
     public static RpcException TooManyArrivals() =>
         ToRpcException(new NodeReply { Status = ReplyStatus.Overloaded, Message = "Too many bytes of large calls arrive at this node." });
 
+    /// <summary>Refuses a read whose result the node has no room for.</summary>
+    public static RpcException TooManyReplies() =>
+        ToRpcException(new NodeReply { Status = ReplyStatus.Overloaded, Message = "Too many bytes of replies wait for their clients." });
+
     /// <summary>Refuses a request before the gRPC library has seen it. Without a message, status and trailers are headers.</summary>
     public static void Answer(HttpResponse response, RpcException refusal)
     {

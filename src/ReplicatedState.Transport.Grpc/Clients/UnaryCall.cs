@@ -20,6 +20,9 @@ internal sealed class UnaryCall : ClientCall
     /// <summary>Cancelled when the client cancels the call or leaves.</summary>
     public CancellationToken Cancellation { get; set; }
 
+    /// <summary>Counts a large reply. Set before the call is submitted.</summary>
+    public UnaryReplyRoom Room { get; set; } = null!;
+
     internal override bool IsAbandoned => Cancellation.IsCancellationRequested;
 
     protected override void Answer(in NodeReply reply)
@@ -30,7 +33,15 @@ internal sealed class UnaryCall : ClientCall
             return;
         }
 
+        if (IsRepeatable(reply) && !Room.HasRoomFor(reply.Body.Length))
+        {
+            _reply.TrySetException(RefusalStatus.TooManyReplies());
+            return;
+        }
+
         int size = NodeReplyCodec.Measure(0, reply);
+        if (size > ClientProtocol.BatchSizeTarget)
+            Room.Take(size);
         WireMessage message = WireMessage.Rent(Math.Max(size, 1));
         var writer = new ProtoWriter(message.Append(size));
         NodeReplyCodec.Write(ref writer, 0, reply);
@@ -49,6 +60,10 @@ internal sealed class UnaryCall : ClientCall
             var call = new UnaryCall();
             call.Fill(fields, slab, offset: 0);
             return call;
+        }
+        catch (InvalidDataException malformed)
+        {
+            throw new RpcException(new Status(StatusCode.InvalidArgument, malformed.Message));
         }
         finally
         {

@@ -19,6 +19,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
 
     private long _nextFullLogMs = long.MinValue;
 
+    public ReplyBudget Replies => transport.Replies;
+
     /// <summary>Passes a stream's calls to the node, and sends the replies, until the stream ends.</summary>
     public async Task ServeAsync(IAcceptedStream stream, CancellationToken cancellation)
     {
@@ -61,7 +63,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         catch (Exception e) when (e is OperationCanceledException or IOException)
         {
             if (eviction.HasEvicted)
-                LogStalled(logger, stream.Peer);
+                ReportStalled(stream.Peer);
             else
                 LogEnded(logger, stream.Peer, e.Message);
             throw new RpcException(new Status(StatusCode.Unavailable, "The node ended the stream."));
@@ -97,6 +99,9 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             throw;
         }
     }
+
+    /// <summary>Logs that a client's stream was closed, because it doesn't read.</summary>
+    public void ReportStalled(string peer) => LogStalled(logger, peer);
 
     /// <summary>The receiver of a client's calls.</summary>
     public IRequestSink SinkFor(HttpContext request) =>

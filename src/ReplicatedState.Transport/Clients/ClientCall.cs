@@ -59,6 +59,9 @@ internal abstract class ClientCall : NodeRequest
         _mistakeStatus = RequestReader.Fill(this, fields, slab, offset, out _mistake);
     }
 
+    /// <summary>Whether a reply may be dropped for lack of room, because asking again gives another.</summary>
+    protected bool IsRepeatable(in NodeReply reply) => Kind is RequestKind.Query or RequestKind.Watch && reply.Cursor == 0;
+
     /// <summary>Sends the reply.</summary>
     protected abstract void Answer(in NodeReply reply);
 }

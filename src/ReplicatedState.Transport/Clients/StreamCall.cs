@@ -41,7 +41,7 @@ internal sealed class StreamCall : ClientCall
     {
         if (Kind == RequestKind.Watch)
             Replies!.EndWatch();
-        if (Kind is RequestKind.Query or RequestKind.Watch && reply.Cursor == 0)
+        if (IsRepeatable(reply))
             Replies!.WriteRepeatable(Id, reply);
         else
             Replies!.Write(Id, reply);

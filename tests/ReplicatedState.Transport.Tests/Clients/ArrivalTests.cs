@@ -44,6 +44,21 @@ public abstract class ArrivalTests(bool isTcp) : EveryTransport(isTcp)
         }
 
         [Fact]
+        public async Task A_refused_unary_call_is_read_to_its_end_so_that_its_stream_is_not_reset()
+        {
+            await using NodeHost host = await StartAsync();
+            using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+            using ArrivalTurn other = TakeAll(host);
+
+            for (int i = 0; i < 5; i++)
+                await Assert.ThrowsAsync<RpcException>(() => ApplyAsync(channel, 4_000_000));
+
+            await host.LoggedAsync("Request finished", times: 5);
+            Assert.DoesNotContain(
+                host.Log.Lines, static line => line.Text.Contains("without reading the entire request body", StringComparison.Ordinal));
+        }
+
+        [Fact]
         public async Task A_unary_call_frees_its_room_before_it_is_answered()
         {
             var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));

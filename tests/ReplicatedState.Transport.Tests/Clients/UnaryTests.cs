@@ -1,8 +1,10 @@
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Protocol.Client.V1;
 using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Clients;
@@ -161,6 +163,50 @@ public sealed class UnaryTests
         await Wait.UntilAsync(() => node.Kept.Single().IsAbandoned, "the cancellation arrived");
         foreach (NodeRequest request in node.Kept)
             ScriptedNode.Answer(request);
+    }
+
+    [Fact]
+    public async Task A_malformed_call_is_refused_as_invalid()
+    {
+        await using NodeHost host = await NodeHost.StartAsync(ScriptedNode.Echo());
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+        Marshaller<byte[]> bytes = Marshallers.Create(static bytes => bytes, static bytes => bytes);
+        var apply = new Method<byte[], byte[]>(MethodType.Unary, "replicatedstate.client.v1.StateMachines", "Apply", bytes, bytes);
+
+        var error = await Assert.ThrowsAsync<RpcException>(
+            async () => await channel.CreateCallInvoker().AsyncUnaryCall(apply, null, default, [0x0A, 0x7F]));
+
+        Assert.Equal(StatusCode.InvalidArgument, error.StatusCode);
+    }
+
+    [Fact]
+    public async Task An_unread_reply_holds_room_until_it_has_stalled_and_another_read_needs_it()
+    {
+        var time = new FakeTimeProvider();
+        var node = new ScriptedNode(static (_, request) =>
+            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? 2 << 20 : 500_000]));
+        await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: time);
+        using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
+        using var stalling = new HttpClient();
+        using var read = new HttpRequestMessage(HttpMethod.Post, $"http://{host.Address}/replicatedstate.client.v1.StateMachines/Read")
+        {
+            Version = new Version(2, 0),
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } },
+        };
+        using HttpResponseMessage unread = await stalling.SendAsync(read, HttpCompletionOption.ResponseHeadersRead);
+        var small = new ClientRequest { Machine = "small" };
+
+        var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
+        Assert.Equal("CONSENSUS_OVERLOADED", refusal.Trailers.GetValue("consensus-error"));
+        time.Advance(ReplyStream.StallTimeout);
+        Assert.Equal(500_000, (await CallAsync(healthy, "Apply", small)).Body.Length);
+        await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
+
+        await host.LoggedAsync("its replies too slowly");
+        Assert.Equal(500_000, (await CallAsync(healthy, "Read", small)).Body.Length);
+        host.Transport.Shared.Replies.Add((1 << 19) - 1);
+        await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "no reply is counted");
     }
 
     private static async Task<ClientReply> CallAsync(
