@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using ReplicatedState.Client.Wire;
 using ReplicatedState.Transport.Clients;
 
 namespace ReplicatedState.Transport.Grpc.Clients;
@@ -16,7 +17,9 @@ internal sealed class UnaryReplyRoom(ClientAcceptor acceptor, HttpContext reques
 
     private ReplyBudget Budget => acceptor.Replies;
 
-    public bool HasRoomFor(int resultBytes) => Budget.HasRoomFor(resultBytes, bytesOfStream: 0);
+    /// <summary>A stream always gets one page. Unary calls don't, because a connection has a hundred of them.</summary>
+    public bool HasRoomFor(int resultBytes) =>
+        resultBytes <= ClientProtocol.BatchSizeTarget || Budget.HasRoomFor(int.MaxValue, bytesOfStream: 0);
 
     public void Take(int bytes)
     {

@@ -20,7 +20,7 @@ internal static class UnaryRequest
             turn = transport.Arrivals.TryEnter(length);
             if (turn is null)
             {
-                await DiscardAsync(request.Request.BodyReader, MessagePrefix.Size + length).ConfigureAwait(false);
+                await DiscardAsync(request.Request.BodyReader, MessagePrefix.Size + length, transport.Stopping).ConfigureAwait(false);
                 RefusalStatus.Answer(request.Response, RefusalStatus.TooManyArrivals());
                 return;
             }
@@ -41,20 +41,20 @@ internal static class UnaryRequest
     /// Kestrel resets a stream whose request is unread, but keeps counting it. With many of those, it resets other calls too, or closes the
     /// connection, which leaves their outcomes unknown.
     /// </summary>
-    private static async Task DiscardAsync(PipeReader body, long bytes)
+    private static async Task DiscardAsync(PipeReader body, long bytes, CancellationToken stopping)
     {
         try
         {
             for (ReadResult read = default; !read.IsCompleted && bytes >= 0;)
             {
-                read = await body.ReadAsync().ConfigureAwait(false);
+                read = await body.ReadAsync(stopping).ConfigureAwait(false);
                 bytes -= read.Buffer.Length;
                 body.AdvanceTo(read.Buffer.End);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
         {
-            // The caller has left.
+            // The caller has left, or the node stops.
         }
     }
 

@@ -184,7 +184,7 @@ public sealed class UnaryTests
     {
         var time = new FakeTimeProvider();
         var node = new ScriptedNode(static (_, request) =>
-            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? 2 << 20 : 500_000]));
+            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? 2 << 20 : 100_000]));
         await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: time);
         using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
         using var stalling = new HttpClient();
@@ -200,11 +200,11 @@ public sealed class UnaryTests
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
         Assert.Equal("CONSENSUS_OVERLOADED", refusal.Trailers.GetValue("consensus-error"));
         time.Advance(ReplyStream.StallTimeout);
-        Assert.Equal(500_000, (await CallAsync(healthy, "Apply", small)).Body.Length);
+        Assert.Equal(100_000, (await CallAsync(healthy, "Apply", small)).Body.Length);
         await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
 
         await host.LoggedAsync("its replies too slowly");
-        Assert.Equal(500_000, (await CallAsync(healthy, "Read", small)).Body.Length);
+        Assert.Equal(100_000, (await CallAsync(healthy, "Read", small)).Body.Length);
         host.Transport.Shared.Replies.Add((1 << 19) - 1);
         await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "no reply is counted");
     }
