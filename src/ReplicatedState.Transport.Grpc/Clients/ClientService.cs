@@ -46,8 +46,7 @@ internal sealed class ClientService(GrpcTransport transport, IRequestSink sink, 
         call.ReplySizeMax = _acceptor.ReplySizeMax(request);
         call.DeadlineMs = DeadlineOfCaller(context);
         call.Cancellation = context.CancellationToken;
-        call.Room = new UnaryReplyRoom(_acceptor, request);
-        request.Response.RegisterForDispose(call.Room);
+        call.Attach(_acceptor, request);
         call.Submit(_acceptor.SinkFor(request), ClientIdentity.Of(request), clock.MonotonicMs);
         return call.Reply.WaitAsync(context.CancellationToken);
     }

@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Microsoft.AspNetCore.Http;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
 using ReplicatedState.Runtime.Requests;
@@ -7,9 +8,13 @@ using ReplicatedState.Transport.Clients;
 namespace ReplicatedState.Transport.Grpc.Clients;
 
 /// <summary>A unary call on its way through the node. A refusal becomes a gRPC status.</summary>
-internal sealed class UnaryCall : ClientCall
+internal sealed class UnaryCall : ClientCall, IDisposable
 {
     private readonly TaskCompletionSource<WireMessage> _reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ClientAcceptor _acceptor = null!;
+    private HttpContext _request = null!;
+    private UnaryReplyRoom? _room;
+    private volatile bool _hasEnded;
 
     public static Marshaller<UnaryCall> Marshaller { get; } = new(
         (_, _) => throw new NotSupportedException("This side only receives."), Deserialize);
@@ -20,10 +25,23 @@ internal sealed class UnaryCall : ClientCall
     /// <summary>Cancelled when the client cancels the call or leaves.</summary>
     public CancellationToken Cancellation { get; set; }
 
-    /// <summary>Counts a large reply. Set before the call is submitted.</summary>
-    public UnaryReplyRoom Room { get; set; } = null!;
-
     internal override bool IsAbandoned => Cancellation.IsCancellationRequested;
+
+    protected override ReplyBudget Budget => _acceptor.Replies;
+
+    /// <summary>Ties the call to its request, before it is submitted.</summary>
+    public void Attach(ClientAcceptor acceptor, HttpContext request)
+    {
+        (_acceptor, _request) = (acceptor, request);
+        request.Response.RegisterForDispose(this);
+    }
+
+    /// <summary>The response is written, or the caller has left. The server reuses the request afterwards.</summary>
+    public void Dispose()
+    {
+        _hasEnded = true;
+        Interlocked.Exchange(ref _room, null)?.Dispose();
+    }
 
     protected override void Answer(in NodeReply reply)
     {
@@ -33,7 +51,8 @@ internal sealed class UnaryCall : ClientCall
             return;
         }
 
-        if (IsRepeatable(reply) && !Room.HasRoomFor(reply.Body.Length))
+        // A stream always gets one page. Unary calls don't, because a connection has a hundred of them.
+        if (reply.Body.Length > ClientProtocol.BatchSizeTarget && IsRepeatable(reply) && !Budget.HasRoomFor(int.MaxValue, bytesOfStream: 0))
         {
             _reply.TrySetException(RefusalStatus.TooManyReplies());
             return;
@@ -41,11 +60,19 @@ internal sealed class UnaryCall : ClientCall
 
         int size = NodeReplyCodec.Measure(0, reply);
         if (size > ClientProtocol.BatchSizeTarget)
-            Room.Take(size);
+            TakeRoom(size);
         WireMessage message = WireMessage.Rent(Math.Max(size, 1));
         var writer = new ProtoWriter(message.Append(size));
         NodeReplyCodec.Write(ref writer, 0, reply);
         _reply.TrySetResult(message);
+    }
+
+    private void TakeRoom(int bytes)
+    {
+        // The exchange is a fence, so this thread or the request's sees what the other has done.
+        Interlocked.Exchange(ref _room, new UnaryReplyRoom(_acceptor, _request, bytes));
+        if (_hasEnded)
+            Dispose();
     }
 
     private static UnaryCall Deserialize(DeserializationContext context)

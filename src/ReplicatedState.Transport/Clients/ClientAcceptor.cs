@@ -46,7 +46,9 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             throw new RpcException(new Status(StatusCode.Unavailable, ClientProtocol.Full));
         using var writingEnds = new CancellationTokenSource();
         Task writing = WriteAsync(replies, stream, ending, writingEnds.Token);
-        using var eviction = new StallEviction(transport.Replies, replies, ending);
+
+        // The stream's own code must not run on the thread that evicts it.
+        using var eviction = new StallEviction(transport.Replies, () => replies.StalledFor, () => _ = ending.CancelAsync());
         try
         {
             using var calls = new CallReceiver(

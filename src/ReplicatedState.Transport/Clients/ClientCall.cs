@@ -12,6 +12,9 @@ internal abstract class ClientCall : NodeRequest
     private string? _mistake;
     private ReplyStatus _mistakeStatus;
 
+    /// <summary>Limits the replies of all clients; null for no limit.</summary>
+    protected abstract ReplyBudget? Budget { get; }
+
     /// <summary>Passes the call to the node, or refuses it if it is malformed or not permitted.</summary>
     public void Submit(IRequestSink node, ClientIdentity caller, long receivedMs)
     {
@@ -46,6 +49,8 @@ internal abstract class ClientCall : NodeRequest
     {
         if (reply.Body.Length > ReplySizeMax)
             Answer(ReplyTooLarge.Instead(reply, Kind, ReplySizeMax));
+        else if (reply.Body.Length > ClientProtocol.BatchSizeTarget && Kind == RequestKind.Command && Budget?.HasRoomForCommand() == false)
+            Answer(ReplyTooLarge.Dropped(reply));
         else if (reply.Message is not null)
             Answer(ReplyTooLarge.WithFittingTexts(reply, ReplySizeMax));
         else

@@ -24,9 +24,6 @@ internal sealed class ReplyStream(
     /// <summary>The limit of waiting bytes in a heap that is large enough.</summary>
     public const long UsualBytesMax = 32 * 1024 * 1024;
 
-    /// <summary>Less than a call's default timeout, so that the retries of other clients outlast a stalled stream.</summary>
-    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
-
     private readonly Lock _gate = new();
     private readonly OutgoingBatches _outgoing = new(ClientProtocol.BatchSizeTarget);
     private readonly WakeSignal _signal = new(isDeferred: true);
@@ -44,9 +41,12 @@ internal sealed class ReplyStream(
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
 
-    /// <summary>Whether the stream holds more than a batch, and has finished no write for long. Takes no lock.</summary>
-    public bool IsStalled => Volatile.Read(ref _countedBytes) > ClientProtocol.BatchSizeTarget
-        && budget?.Time.GetElapsedTime(Volatile.Read(ref _progressAt)) >= StallTimeout;
+    public ReplyBudget? Budget => budget;
+
+    /// <summary>How long a stream that holds more than a batch has finished no write. Takes no lock.</summary>
+    public TimeSpan StalledFor => budget is not null && Volatile.Read(ref _countedBytes) > ClientProtocol.BatchSizeTarget
+        ? budget.Time.GetElapsedTime(Volatile.Read(ref _progressAt))
+        : TimeSpan.Zero;
 
     private long QueuedBytes
     {
@@ -58,8 +58,8 @@ internal sealed class ReplyStream(
     }
 
     /// <summary>
-    /// Results of commands, and pages, are never dropped. Further calls are refused instead: new paged queries first, so that the results
-    /// that were begun can be finished.
+    /// One stream's limit drops no pages or results of commands. Further calls are refused instead: new paged queries first, so that the
+    /// results that were begun can be finished.
     /// </summary>
     public bool LacksRoomFor(NodeRequest call) => call switch
     {

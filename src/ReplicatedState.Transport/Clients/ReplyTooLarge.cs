@@ -3,7 +3,7 @@ using ReplicatedState.Runtime.Requests;
 namespace ReplicatedState.Transport.Clients;
 
 /// <summary>
-/// Replaces a result that is too large for the client's connection. Sending it would end the stream, and with it every other call.
+/// Replaces a result that is too large for the client's connection, or for the node's heap. Sending it would end other calls too.
 /// </summary>
 internal static class ReplyTooLarge
 {
@@ -22,15 +22,20 @@ internal static class ReplyTooLarge
     /// <summary>
     /// For a command, the replacement says that it was executed but its reply can't be sent; for a query, that it can't be answered.
     /// </summary>
-    public static NodeReply Instead(in NodeReply reply, RequestKind kind, int sizeMax) => new()
-    {
-        Status = kind == RequestKind.Command ? ReplyStatus.ReplyUnavailable : ReplyStatus.PayloadTooLarge,
-        Message = (kind == RequestKind.Command ? "The command was executed. " : "")
+    public static NodeReply Instead(in NodeReply reply, RequestKind kind, int sizeMax) => Replace(
+        reply,
+        kind == RequestKind.Command ? ReplyStatus.ReplyUnavailable : ReplyStatus.PayloadTooLarge,
+        (kind == RequestKind.Command ? "The command was executed. " : "")
             + $"The result has {reply.Body.Length} bytes; at most {sizeMax} are accepted. That is the smaller of the client's "
-            + "MaxMessageSize and the transport.max_message_size of the node that answered, which may be another one than before.",
-        Index = reply.Index,
-        Term = reply.Term,
-        Group = reply.Group,
-        Epoch = reply.Epoch,
-    };
+            + "MaxMessageSize and the transport.max_message_size of the node that answered, which may be another one than before.");
+
+    /// <summary>Replaces a command's result that the node has no memory for.</summary>
+    public static NodeReply Dropped(in NodeReply reply) => Replace(
+        reply,
+        ReplyStatus.ReplyUnavailable,
+        $"The command was executed. Its result of {reply.Body.Length} bytes was dropped, because replies that wait for their clients "
+            + "fill a quarter of the node's heap. Return large values from queries, or raise the node's memory limit.");
+
+    private static NodeReply Replace(in NodeReply reply, ReplyStatus status, string message) =>
+        new() { Status = status, Message = message, Index = reply.Index, Term = reply.Term, Group = reply.Group, Epoch = reply.Epoch };
 }

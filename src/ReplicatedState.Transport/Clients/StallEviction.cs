@@ -1,21 +1,21 @@
 namespace ReplicatedState.Transport.Clients;
 
-/// <summary>Ends a client's stream if it has stalled while other clients lack room in the <see cref="ReplyBudget"/>.</summary>
+/// <summary>Ends a client's stream or unary call if it has stalled while other clients lack room in the <see cref="ReplyBudget"/>.</summary>
 /// <remarks>Pings don't find such a client: its process lives, and only its application has stopped reading.</remarks>
 internal sealed class StallEviction : IDisposable
 {
     private readonly ReplyBudget _budget;
-    private readonly ReplyStream _replies;
+    private readonly Func<TimeSpan> _stalledFor;
     private readonly Lock _gate = new();
-    private CancellationTokenSource? _ending;
+    private Action? _evict;
     private volatile bool _hasEvicted;
 
     /// <param name="budget">Says when room is lacking.</param>
-    /// <param name="replies">The stream's replies.</param>
-    /// <param name="ending">Ends the stream. Its owner disposes this object first.</param>
-    public StallEviction(ReplyBudget budget, ReplyStream replies, CancellationTokenSource ending)
+    /// <param name="stalledFor">How long large replies have waited without a finished write. Must take no lock.</param>
+    /// <param name="evict">Called at most once, on a thread that answers another client, and not after <see cref="Dispose"/>.</param>
+    public StallEviction(ReplyBudget budget, Func<TimeSpan> stalledFor, Action evict)
     {
-        (_budget, _replies, _ending) = (budget, replies, ending);
+        (_budget, _stalledFor, _evict) = (budget, stalledFor, evict);
         budget.Exhausted += EvictIfStalled;
     }
 
@@ -25,19 +25,17 @@ internal sealed class StallEviction : IDisposable
     {
         _budget.Exhausted -= EvictIfStalled;
         lock (_gate)
-            _ending = null;
+            _evict = null;
     }
 
-    private void EvictIfStalled()
+    private void EvictIfStalled(TimeSpan stallTimeout)
     {
         lock (_gate)
         {
-            if (_ending is null || !_replies.IsStalled)
+            if (_evict is not { } evict || _stalledFor() < stallTimeout)
                 return;
-            _hasEvicted = true;
-
-            // The stream's own code must not run on this thread, which answers another client.
-            _ = _ending.CancelAsync();
+            (_hasEvicted, _evict) = (true, null);
+            evict();
         }
     }
 }

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Wire;
-using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -38,35 +37,60 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
-    public async Task A_stream_that_has_stalled_is_closed_when_another_client_needs_its_room()
+    public async Task From_twice_the_budget_on_large_results_of_commands_are_dropped_and_the_caller_learns_that_they_ran()
+    {
+        await using NodeHost host = await StartAsync(ScriptedNode.Echo(), static options => options.AllReplyBytesMax = BudgetBytes);
+        var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false };
+        await using var endpoint = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
+        host.Transport.Shared.Replies.Add(2 * BudgetBytes);
+
+        EndpointReply dropped = await EchoAsync(65_537);
+
+        Assert.Equal((ReplyStatus.ReplyUnavailable, 7ul), (dropped.Status, dropped.Index));
+        Assert.StartsWith("The command was executed. Its result of 65537 bytes was dropped", dropped.Message);
+        Assert.Equal(65_536, (await EchoAsync(65_536)).Body.Bytes.Length);
+        host.Transport.Shared.Replies.Add(-100_000);
+        Assert.Equal(500_000, (await EchoAsync(500_000)).Body.Bytes.Length);
+
+        ValueTask<EndpointReply> EchoAsync(int bytes) =>
+            endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[bytes] }, default);
+    }
+
+    [Theory]
+    [InlineData(ClientCallKind.Query, 20 << 20, 20, ReplyStatus.Overloaded)]
+    [InlineData(ClientCallKind.Command, 10 << 20, 1, ReplyStatus.ReplyUnavailable)]
+    public async Task A_stream_that_has_stalled_is_closed_when_another_client_needs_its_room(
+        ClientCallKind kind, int budgetBytes, int timeoutSeconds, ReplyStatus withoutRoom)
     {
         // More than the buffers of the sockets take.
         const int ResultBytes = 30 << 20;
         var time = new FakeTimeProvider();
         var node = new ScriptedNode(static (_, request) =>
-            ScriptedNode.Answer(request, body: new byte[request.Kind == RequestKind.Command ? ResultBytes : 500_000]));
+            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? ResultBytes : 500_000]));
         await using NodeHost host = await StartAsync(
             node,
-            static options => (options.AllReplyBytesMax, options.MaxMessageSize, options.LaneQueueBytesMax, options.KeepAlive) =
-                (BudgetBytes, 32 << 20, 32 << 20, false),
+            options => (options.AllReplyBytesMax, options.MaxMessageSize, options.LaneQueueBytesMax, options.KeepAlive) =
+                (budgetBytes, 32 << 20, 32 << 20, false),
             time: time);
+        ReplyBudget budget = host.Transport.Shared.Replies;
         var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false, MaxMessageSize = 32 << 20 };
         using var proxy = new SilencingProxy(host.Port) { BytesBeforeStall = 100_000 };
         await using var stalling = new GrpcEndpoint(proxy.Address, options, NullLogger<GrpcEndpoint>.Instance);
         await using var healthy = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
         _ = stalling.SendAsync(new ClientRequest { Kind = ClientCallKind.Command }, default).AsTask();
-        await Wait.UntilAsync(() => !host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "the result waits");
+        await Wait.UntilAsync(() => !budget.HasRoomFor(1, bytesOfStream: 1), "the result waits");
 
-        Assert.Equal(ReplyStatus.Overloaded, await QueryAsync());
-        time.Advance(ReplyStream.StallTimeout);
-        Assert.DoesNotContain(host.Log.Lines, static line => line.Text.Contains("its replies too slowly", StringComparison.Ordinal));
-        Assert.Equal(ReplyStatus.Overloaded, await QueryAsync());
+        time.Advance(TimeSpan.FromSeconds(timeoutSeconds - 0.1));
+        Assert.Equal(withoutRoom, await CallAsync());
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(budget.HasRoomFor(1, bytesOfStream: 1));
+        Assert.Equal(withoutRoom, await CallAsync());
 
         await host.LoggedAsync("its replies too slowly");
-        await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "the result is dropped");
-        Assert.Equal(ReplyStatus.Ok, await QueryAsync());
+        await Wait.UntilAsync(() => budget.HasRoomFor(1, bytesOfStream: 1), "the result is dropped");
+        Assert.Equal(ReplyStatus.Ok, await CallAsync());
 
-        async Task<ReplyStatus> QueryAsync() =>
-            (await healthy.SendAsync(new ClientRequest { Kind = ClientCallKind.Query }, default)).Status;
+        async Task<ReplyStatus> CallAsync() =>
+            (await healthy.SendAsync(new ClientRequest { Kind = kind, Machine = "small" }, default)).Status;
     }
 }

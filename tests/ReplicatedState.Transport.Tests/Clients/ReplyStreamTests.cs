@@ -110,27 +110,27 @@ public sealed class ReplyStreamTests
         var replies = new ReplyStream(unansweredMax: 10, budget: new ReplyBudget(1 << 20, time));
         var network = new StuckWriter();
         Task writing = replies.RunAsync(network, CancellationToken.None);
-        time.Advance(ReplyStream.StallTimeout);
+        time.Advance(ReplyBudget.StallTimeout);
         for (ulong id = 1; id <= 2; id++)
         {
-            Assert.False(replies.IsStalled);
+            Assert.Equal(TimeSpan.Zero, replies.StalledFor);
             replies.Admit();
             replies.Write(id, new NodeReply { Body = new byte[100_000] });
         }
 
-        time.Advance(ReplyStream.StallTimeout);
-        Assert.True(replies.IsStalled);
+        time.Advance(ReplyBudget.StallTimeout);
+        Assert.Equal(ReplyBudget.StallTimeout, replies.StalledFor);
 
         await Wait.UntilAsync(() => network.Writes == 1, "the first write has begun");
         network.ReleaseOne();
         await Wait.UntilAsync(() => network.Writes == 2, "the second write has begun");
-        Assert.False(replies.IsStalled);
+        Assert.Equal(TimeSpan.Zero, replies.StalledFor);
 
         replies.EndWhenAnswered();
         network.Release();
         await writing.WaitAsync(Wait.Limit);
-        time.Advance(ReplyStream.StallTimeout);
-        Assert.False(replies.IsStalled);
+        time.Advance(ReplyBudget.StallTimeout);
+        Assert.Equal(TimeSpan.Zero, replies.StalledFor);
     }
 
     [Fact]

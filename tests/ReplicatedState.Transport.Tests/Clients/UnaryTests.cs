@@ -184,7 +184,7 @@ public sealed class UnaryTests
     {
         var time = new FakeTimeProvider();
         var node = new ScriptedNode(static (_, request) =>
-            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? 2 << 20 : 100_000]));
+            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? 3 << 19 : 100_000]));
         await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: time);
         using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
         using var stalling = new HttpClient();
@@ -199,13 +199,45 @@ public sealed class UnaryTests
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
         Assert.Equal("CONSENSUS_OVERLOADED", refusal.Trailers.GetValue("consensus-error"));
-        time.Advance(ReplyStream.StallTimeout);
+        time.Advance(ReplyBudget.StallTimeout);
         Assert.Equal(100_000, (await CallAsync(healthy, "Apply", small)).Body.Length);
         await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
 
         await host.LoggedAsync("its replies too slowly");
         Assert.Equal(100_000, (await CallAsync(healthy, "Read", small)).Body.Length);
         host.Transport.Shared.Replies.Add((1 << 19) - 1);
+        await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "no reply is counted");
+    }
+
+    [Fact]
+    public async Task A_large_result_of_a_command_is_dropped_from_twice_the_budget_on()
+    {
+        var node = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, body: new byte[100_000]));
+        await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20);
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+        host.Transport.Shared.Replies.Add(2 << 20);
+
+        var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
+
+        Assert.Equal(StatusCode.DataLoss, error.StatusCode);
+        Assert.StartsWith("The command was executed.", error.Status.Detail);
+    }
+
+    [Fact]
+    public async Task A_large_reply_for_a_caller_that_has_left_holds_no_room()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 100_000);
+        using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
+        using var giveUp = new CancellationTokenSource();
+        Task<ClientReply> call = CallAsync(channel, "Apply", new ClientRequest(), giveUp.Token);
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node was asked");
+        await giveUp.CancelAsync();
+        await Assert.ThrowsAsync<RpcException>(() => call);
+        await host.LoggedAsync("Request finished");
+
+        ScriptedNode.Answer(node.Kept.Single(), body: new byte[100_000]);
+
         await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "no reply is counted");
     }
 
