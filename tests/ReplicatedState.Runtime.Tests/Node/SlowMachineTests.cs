@@ -1,5 +1,6 @@
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Apply.Harness;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 
@@ -37,6 +38,36 @@ public sealed partial class SlowMachineTests : IDisposable
         Run(node, cluster, 100);
         Assert.Equal(back, node.Group()!.ApplyHandOvers);
         cluster.AssertAllCallsEnded();
+    }
+
+    [Theory]
+    [InlineData(RequestKind.Command)]
+    [InlineData(RequestKind.Query)]
+    public void A_machine_stays_on_the_shard_although_the_delivery_of_each_reply_loses_the_core(RequestKind kind)
+    {
+        TestCluster cluster = OneNode();
+        TestNode node = cluster.Leader;
+        Call(ApplyCallsOfProbation + 1);
+        long atRest = node.Group()!.ApplyHandOvers;
+
+        Call(100);
+
+        Assert.Equal(atRest, node.Group()!.ApplyHandOvers);
+
+        void Call(int times)
+        {
+            for (int i = 0; i < times; i++)
+            {
+                TestCall call = kind == RequestKind.Command
+                    ? node.Command(Tally.Add("a", 1), machine: TestCluster.Machine)
+                    : node.Query(Tally.TotalOf("a"), machine: TestCluster.Machine);
+                call.OnReply = () => cluster.Clock.AdvanceTo(cluster.Clock.NowUs + 1500);
+                cluster.RunUntil(() => call.IsComplete);
+                Assert.Equal(ReplyStatus.Ok, call.Status);
+            }
+
+            cluster.RunFor(100);
+        }
     }
 
     [Fact]

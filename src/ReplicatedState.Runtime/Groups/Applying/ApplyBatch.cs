@@ -247,8 +247,9 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         while (began - first < QueriesUsMax && NextQuery() is { } query)
         {
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
+            long? ranUntil = null;
             if (Reads[_readBatch] is not { IsByLease: true } batch)
-                queries.Answer(query);
+                ranUntil = queries.Answer(query);
             else if (Bodies.Length < HeldBytesMax)
                 Hold(query, batch.Confirmed!.Value);
             else
@@ -256,7 +257,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
             AnsweredCount++;
             long now = clock.MonotonicUs;
             if (!isInPages)
-                LongestQueryUs = Math.Max(LongestQueryUs, now - began);
+                LongestQueryUs = Math.Max(LongestQueryUs, (ranUntil ?? now) - began);
             began = now;
         }
 

@@ -45,15 +45,16 @@ internal sealed partial class ApplyLoop
             NodeRequest query = batch.Queries[answered];
             if (NeedsWorker(query))
                 break;
+            long ranUntil;
             if (batch.IsByLease)
-                isVoid = !_queries.TryAnswerByLease(query, batch.Confirmed!.Value);
+                isVoid = !_queries.TryAnswerByLease(query, batch.Confirmed!.Value, out ranUntil);
             else
-                _queries.Answer(query);
+                ranUntil = _queries.Answer(query);
 
             // A query that has outlasted its lease counts most of all.
             (long began, now) = (now, _node.Clock.MonotonicUs);
-            CountQueries(1, now - began, now);
-            _slowCalls.OnShard(now - began);
+            CountQueries(1, ranUntil - began, now);
+            _slowCalls.OnShard(ranUntil - began);
             if (isVoid)
                 break;
             answered++;

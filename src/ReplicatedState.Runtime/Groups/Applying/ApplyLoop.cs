@@ -42,6 +42,7 @@ internal sealed partial class ApplyLoop : IApplyObserver
     private ApplyPace _pace;
     private ApplyPace _queryPace;
     private long _lentAtUs;
+    private long? _repliedAtUs;
     private bool _areEntriesNext;
 
     public ApplyLoop(
@@ -158,9 +159,14 @@ internal sealed partial class ApplyLoop : IApplyObserver
     {
         // Only the shard completes calls: replies from the worker's thread are kept until the machine comes back.
         if (_machine.IsLent)
+        {
             _batch.Keep(index, term, reply);
-        else
+        }
+        else if (_waiters.Count > 0)
+        {
+            _repliedAtUs = _node.Clock.MonotonicUs;
             _waiters.OnApplied(index, term, reply);
+        }
     }
 
     void IApplyObserver.OnTimerFired(ulong index, TimerId timer, in NodeReply reply) => _failedCalls.OnTimerFired(index, timer, reply);
@@ -228,21 +234,24 @@ internal sealed partial class ApplyLoop : IApplyObserver
             int wanted = (int)Math.Min(StretchEntries, Through - _machine.Applied);
             int count = _log.Read(_machine.Applied + 1, _window.AsSpan(0, wanted), long.MaxValue);
             Invariant.Holds(count > 0, "committed entries can be read");
-            long stretchBegan = now;
+            long stretchBegan = now, stretchUs = 0;
             foreach (ref readonly Entry entry in _window.AsSpan(0, count))
             {
+                _repliedAtUs = null;
                 if ((needsWorker = NeedsWorker(entry, machine)) || !_machine.Apply(entry))
                     break;
                 run.Add(entry);
                 AwaitsStateHash = run.OrdersStateHash;
                 (long entryBegan, now) = (now, _node.Clock.MonotonicUs);
-                Costs.OnApplied(entry.Index, machine.AppliedCommand, now - entryBegan);
-                _slowCalls.OnShard(now - entryBegan);
+                long machineUs = (_repliedAtUs ?? now) - entryBegan;
+                stretchUs += machineUs;
+                Costs.OnApplied(entry.Index, machine.AppliedCommand, machineUs);
+                _slowCalls.OnShard(machineUs);
                 if (AwaitsStateHash || now - stretchBegan > ApplyPace.StretchUsMax)
                     break;
             }
 
-            longest = Math.Max(longest, now - stretchBegan);
+            longest = Math.Max(longest, stretchUs);
         }
 
         Array.Clear(_window);

@@ -9,6 +9,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// a hundredth of the elapsed time leaks out. A machine that fills the bucket is slow: it stays on the worker until the bucket is empty and
 /// it has passed the probation again. Runs of quick calls that are longer than the probation drain the bucket too, and earn some credit:
 /// on a busy computer the scheduler and the garbage collector interrupt even the quickest machine, in proportion to its calls.
+/// The delivery of replies isn't counted: the thread that a reply wakes often takes the core, and a worker would only add hand-overs.
 /// </remarks>
 internal struct ApplyPace(bool isTrusted, long graveUs)
 {

@@ -59,24 +59,28 @@ internal sealed partial class Queries(
     }
 
     /// <summary>Answers a query, or a watch that was read for, from the current state. Any thread.</summary>
-    public void Answer(NodeRequest query)
+    /// <returns>When the machine's part ended, in microseconds. For a watch, that includes the reply.</returns>
+    public long Answer(NodeRequest query)
     {
         if (query.Kind == RequestKind.Watch)
         {
             watches.Answer(query);
-            return;
+            return node.Clock.MonotonicUs;
         }
 
         using FrameBuffer body = FrameBuffer.Rent();
         ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out PagedResult? rest);
+        long ranUntilUs = node.Clock.MonotonicUs;
         Reply(query, new NodeReply { Status = status, Body = body.Written.Span, Code = code, Message = message, Index = applied }, rest);
+        return ranUntilUs;
     }
 
     /// <summary>Answers a query that a lease confirmed; false if the lease is void.</summary>
-    public bool TryAnswerByLease(NodeRequest query, in ConfirmedRead read)
+    public bool TryAnswerByLease(NodeRequest query, in ConfirmedRead read, out long ranUntilUs)
     {
         using FrameBuffer body = FrameBuffer.Rent();
         ReplyStatus status = Run(query, body, out string? code, out string? message, out ulong applied, out PagedResult? rest);
+        ranUntilUs = node.Clock.MonotonicUs;
         return TryRelease(
             query,
             read,

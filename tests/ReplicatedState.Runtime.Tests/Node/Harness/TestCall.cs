@@ -38,6 +38,9 @@ internal sealed class TestCall : NodeRequest
 
     internal override bool IsThroughGateway => HasGateway;
 
+    /// <summary>Runs while the node delivers the reply.</summary>
+    public Action? OnReply { get; set; }
+
     public long Number
     {
         get
@@ -58,6 +61,7 @@ internal sealed class TestCall : NodeRequest
         Index = reply.Index;
         NextCursor = reply.Cursor;
         Assert.Equal(1, ++Completions);
+        OnReply?.Invoke();
 
         // Real calls are pooled: another thread may fill this one at once, so the node must not read it again.
         (Since, Session, Sequence, DeadlineMs) = (0, 0, 0, long.MaxValue);
