@@ -14,7 +14,7 @@ internal sealed class NodeTransport(TransportSettings settings, ILogger logger) 
     public TransportSettings Settings => settings;
 
     /// <summary>Shared by the client streams of all transports.</summary>
-    public ReplyBudget Replies { get; } = new(settings.AllReplyBytesMax, settings.Connections.Time);
+    public ReplyBudget Replies { get; } = new(settings.AllReplyBytesMax, settings.Connections.Time, logger);
 
     /// <inheritdoc cref="Replies"/>
     public ArrivalBudget Arrivals { get; } = new(settings.ArrivingBytesMax, settings.Connections.Time);

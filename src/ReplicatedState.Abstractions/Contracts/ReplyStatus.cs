@@ -33,7 +33,7 @@ public enum ReplyStatus : byte
     /// <summary>Not executed by this attempt: the session has too many unacknowledged commands, or bytes of replies.</summary>
     WindowExceeded = 9,
 
-    /// <summary>Executed once, by an earlier attempt; the reply was too large to be kept.</summary>
+    /// <summary>Executed once; the reply was too large to be sent, queued, or kept for a retry.</summary>
     ReplyUnavailable = 10,
 
     /// <summary>Not executed: the machine has no such command or query.</summary>

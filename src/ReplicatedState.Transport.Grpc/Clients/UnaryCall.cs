@@ -14,7 +14,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
     private ClientAcceptor _acceptor = null!;
     private HttpContext _request = null!;
     private UnaryReplyRoom? _room;
-    private volatile bool _hasEnded;
+    private bool _hasEnded;
 
     public static Marshaller<UnaryCall> Marshaller { get; } = new(
         (_, _) => throw new NotSupportedException("This side only receives."), Deserialize);
@@ -27,7 +27,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
 
     internal override bool IsAbandoned => Cancellation.IsCancellationRequested;
 
-    protected override ReplyBudget Budget => _acceptor.Replies;
+    private ReplyBudget Budget => _acceptor.Replies;
 
     /// <summary>Ties the call to its request, before it is submitted.</summary>
     public void Attach(ClientAcceptor acceptor, HttpContext request)
@@ -39,9 +39,14 @@ internal sealed class UnaryCall : ClientCall, IDisposable
     /// <summary>The response is written, or the caller has left. The server reuses the request afterwards.</summary>
     public void Dispose()
     {
-        _hasEnded = true;
-        Interlocked.Exchange(ref _room, null)?.Dispose();
+        lock (_reply)
+        {
+            _room?.Dispose();
+            (_room, _hasEnded) = (null, true);
+        }
     }
+
+    protected override bool HasRoomForCommand() => Budget.HasRoomForCommand(bytesOfStream: 0);
 
     protected override void Answer(in NodeReply reply)
     {
@@ -69,10 +74,8 @@ internal sealed class UnaryCall : ClientCall, IDisposable
 
     private void TakeRoom(int bytes)
     {
-        // The exchange is a fence, so this thread or the request's sees what the other has done.
-        Interlocked.Exchange(ref _room, new UnaryReplyRoom(_acceptor, _request, bytes));
-        if (_hasEnded)
-            Dispose();
+        lock (_reply)
+            _room = _hasEnded ? null : new UnaryReplyRoom(_acceptor, _request, bytes);
     }
 
     private static UnaryCall Deserialize(DeserializationContext context)

@@ -12,9 +12,6 @@ internal abstract class ClientCall : NodeRequest
     private string? _mistake;
     private ReplyStatus _mistakeStatus;
 
-    /// <summary>Limits the replies of all clients; null for no limit.</summary>
-    protected abstract ReplyBudget? Budget { get; }
-
     /// <summary>Passes the call to the node, or refuses it if it is malformed or not permitted.</summary>
     public void Submit(IRequestSink node, ClientIdentity caller, long receivedMs)
     {
@@ -49,7 +46,7 @@ internal abstract class ClientCall : NodeRequest
     {
         if (reply.Body.Length > ReplySizeMax)
             Answer(ReplyTooLarge.Instead(reply, Kind, ReplySizeMax));
-        else if (reply.Body.Length > ClientProtocol.BatchSizeTarget && Kind == RequestKind.Command && Budget?.HasRoomForCommand() == false)
+        else if (reply.Body.Length > ClientProtocol.BatchSizeTarget && Kind == RequestKind.Command && !HasRoomForCommand())
             Answer(ReplyTooLarge.Dropped(reply));
         else if (reply.Message is not null)
             Answer(ReplyTooLarge.WithFittingTexts(reply, ReplySizeMax));
@@ -66,6 +63,9 @@ internal abstract class ClientCall : NodeRequest
 
     /// <summary>Whether a reply may be dropped for lack of room, because asking again gives another.</summary>
     protected bool IsRepeatable(in NodeReply reply) => Kind is RequestKind.Query or RequestKind.Watch && reply.Cursor == 0;
+
+    /// <inheritdoc cref="ReplyBudget.HasRoomForCommand"/>
+    protected abstract bool HasRoomForCommand();
 
     /// <summary>Sends the reply.</summary>
     protected abstract void Answer(in NodeReply reply);

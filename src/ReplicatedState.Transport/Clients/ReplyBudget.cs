@@ -1,33 +1,41 @@
+using Microsoft.Extensions.Logging;
+using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Node;
+
 namespace ReplicatedState.Transport.Clients;
 
 /// <summary>Counts the replies of all client streams of a node, whose own limits add up to more than a heap. Any thread.</summary>
-/// <param name="bytesMax">The limit. A reply takes up to three times its size, with its pooled buffer and gRPC's copy.</param>
+/// <param name="bytesMax">The limit for reads. A reply takes up to three times its size, with its pooled buffer and gRPC's copy.</param>
 /// <param name="time">Measures how long a stream has stalled.</param>
-internal sealed class ReplyBudget(long bytesMax, TimeProvider time)
+/// <param name="logger">Is told of dropped results.</param>
+internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILogger logger)
 {
-    /// <summary>Less than a call's default timeout, so that the retries of other clients outlast a stalled one.</summary>
-    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
-
-    /// <summary>The timeout while results of commands are dropped. Nobody can ask for those again.</summary>
-    public static readonly TimeSpan OverdrawnStallTimeout = TimeSpan.FromSeconds(1);
-
     /// <summary>A full page of events or items, with its framing.</summary>
     private const int PageBytesMax = 300 * 1024;
 
     private static readonly TimeSpan NoticeInterval = TimeSpan.FromSeconds(1);
+    private readonly OnceAMinute _dropWarning = new();
     private long _bytes;
     private long _nextNoticeAt = long.MinValue;
+    private bool _isWatched;
 
-    /// <summary>A client lacks room, so those that have stalled for the given time must go. Raised at most once a second.</summary>
-    /// <remarks>The lock of that client's stream may be held.</remarks>
-    public event Action<TimeSpan>? Exhausted;
+    /// <summary>Clients lack room, so those that have stalled must go. Raised at most once a second.</summary>
+    /// <remarks>The lock of a client's stream may be held.</remarks>
+    public event Action? Exhausted;
 
     public TimeProvider Time => time;
 
     private bool IsOverdrawn => Interlocked.Read(ref _bytes) / 2 >= bytesMax;
 
     /// <summary>Counts bytes, or, with a negative number, those that were written or dropped.</summary>
-    public void Add(long bytes) => Interlocked.Add(ref _bytes, bytes);
+    public void Add(long bytes)
+    {
+        Interlocked.Add(ref _bytes, bytes);
+        if (!IsOverdrawn || Interlocked.Exchange(ref _isWatched, true))
+            return;
+        using (DetachedFlow.Enter())
+            _ = WatchAsync();
+    }
 
     /// <summary>The second half is for streams that hold nothing. Slow clients must not stop those, so a page always fits.</summary>
     public bool HasRoomFor(int resultBytes, long bytesOfStream)
@@ -40,13 +48,34 @@ internal sealed class ReplyBudget(long bytesMax, TimeProvider time)
         return false;
     }
 
-    /// <summary>A command's result can't be asked for again, so it is only dropped where the heap would soon be full.</summary>
-    public bool HasRoomForCommand()
+    /// <summary>Nobody can ask for a command's large result again, so it is only dropped where the heap would soon be full.</summary>
+    /// <remarks>Streams that hold large replies lose theirs first. Otherwise one client that hangs would cost all others theirs.</remarks>
+    public bool HasRoomForCommand(long bytesOfStream)
     {
-        if (!IsOverdrawn)
+        if (!IsOverdrawn || (bytesOfStream <= ClientProtocol.BatchSizeTarget && Interlocked.Read(ref _bytes) / 8 * 3 < bytesMax))
             return true;
-        Notify();
+        if (_dropWarning.IsDue((long)time.GetElapsedTime(0).TotalMicroseconds))
+            LogDropped(logger);
         return false;
+    }
+
+    /// <summary>A refused read is retried after the eviction that it causes. For a command's result, that would be too late.</summary>
+    private async Task WatchAsync()
+    {
+        try
+        {
+            while (true)
+            {
+                await Task.Delay(NoticeInterval, time).ConfigureAwait(false);
+                if (!IsOverdrawn)
+                    return;
+                Notify();
+            }
+        }
+        finally
+        {
+            Volatile.Write(ref _isWatched, false);
+        }
     }
 
     private void Notify()
@@ -54,6 +83,13 @@ internal sealed class ReplyBudget(long bytesMax, TimeProvider time)
         (long now, long next) = (time.GetTimestamp(), Volatile.Read(ref _nextNoticeAt));
         long following = now + (long)(NoticeInterval.TotalSeconds * time.TimestampFrequency);
         if (now >= next && Interlocked.CompareExchange(ref _nextNoticeAt, following, next) == next)
-            Exhausted?.Invoke(IsOverdrawn ? OverdrawnStallTimeout : StallTimeout);
+            Exhausted?.Invoke();
     }
+
+    [LoggerMessage(
+        75,
+        LogLevel.Warning,
+        "Dropped the result of an executed command, because replies that wait for their clients fill the heap. "
+            + "Return large values from queries, or raise this process's memory limit. This warning is logged at most once a minute.")]
+    private static partial void LogDropped(ILogger logger);
 }

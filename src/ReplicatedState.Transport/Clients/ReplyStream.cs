@@ -41,8 +41,6 @@ internal sealed class ReplyStream(
     /// <summary>Why a call beyond the limit is refused.</summary>
     public string Refusal => $"More than {unansweredMax} calls of the stream are unanswered.";
 
-    public ReplyBudget? Budget => budget;
-
     /// <summary>How long a stream that holds more than a batch has finished no write. Takes no lock.</summary>
     public TimeSpan StalledFor => budget is not null && Volatile.Read(ref _countedBytes) > ClientProtocol.BatchSizeTarget
         ? budget.Time.GetElapsedTime(Volatile.Read(ref _progressAt))
@@ -67,6 +65,9 @@ internal sealed class ReplyStream(
         { Kind: RequestKind.Query, InPages: true } => !HasRoomFor(resultBytes: 0),
         _ => false,
     };
+
+    /// <inheritdoc cref="ReplyBudget.HasRoomForCommand"/>
+    public bool HasRoomForCommand() => budget?.HasRoomForCommand(Volatile.Read(ref _countedBytes)) != false;
 
     /// <summary>Counts a call as unanswered, and decides what happens to it.</summary>
     /// <param name="isWatch">Whether it is a watch, which mostly waits. It takes no command's place until <see cref="EndWatch"/>.</param>

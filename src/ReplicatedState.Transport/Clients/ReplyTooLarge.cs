@@ -34,7 +34,7 @@ internal static class ReplyTooLarge
         reply,
         ReplyStatus.ReplyUnavailable,
         $"The command was executed. Its result of {reply.Body.Length} bytes was dropped, because replies that wait for their clients "
-            + "fill a quarter of the node's heap. Return large values from queries, or raise the node's memory limit.");
+            + "fill the node's heap. Return large values from queries, or raise the node's memory limit.");
 
     private static NodeReply Replace(in NodeReply reply, ReplyStatus status, string message) =>
         new() { Status = status, Message = message, Index = reply.Index, Term = reply.Term, Group = reply.Group, Epoch = reply.Epoch };

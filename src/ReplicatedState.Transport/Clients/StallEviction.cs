@@ -4,6 +4,9 @@ namespace ReplicatedState.Transport.Clients;
 /// <remarks>Pings don't find such a client: its process lives, and only its application has stopped reading.</remarks>
 internal sealed class StallEviction : IDisposable
 {
+    /// <summary>Less than a call's default timeout, so that the retries of other clients outlast a stalled one.</summary>
+    public static readonly TimeSpan StallTimeout = TimeSpan.FromSeconds(20);
+
     private readonly ReplyBudget _budget;
     private readonly Func<TimeSpan> _stalledFor;
     private readonly Lock _gate = new();
@@ -12,7 +15,7 @@ internal sealed class StallEviction : IDisposable
 
     /// <param name="budget">Says when room is lacking.</param>
     /// <param name="stalledFor">How long large replies have waited without a finished write. Must take no lock.</param>
-    /// <param name="evict">Called at most once, on a thread that answers another client, and not after <see cref="Dispose"/>.</param>
+    /// <param name="evict">Called at most once, on a thread that may answer another client, and not after <see cref="Dispose"/>.</param>
     public StallEviction(ReplyBudget budget, Func<TimeSpan> stalledFor, Action evict)
     {
         (_budget, _stalledFor, _evict) = (budget, stalledFor, evict);
@@ -28,11 +31,11 @@ internal sealed class StallEviction : IDisposable
             _evict = null;
     }
 
-    private void EvictIfStalled(TimeSpan stallTimeout)
+    private void EvictIfStalled()
     {
         lock (_gate)
         {
-            if (_evict is not { } evict || _stalledFor() < stallTimeout)
+            if (_evict is not { } evict || _stalledFor() < StallTimeout)
                 return;
             (_hasEvicted, _evict) = (true, null);
             evict();

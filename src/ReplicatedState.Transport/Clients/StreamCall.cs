@@ -21,8 +21,6 @@ internal sealed class StreamCall : ClientCall
 
     internal override bool IsAbandoned => Replies!.IsUnwanted(Id);
 
-    protected override ReplyBudget? Budget => Replies!.Budget;
-
     /// <summary>Creates a call from a received message in a slab.</summary>
     public static StreamCall Read(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {
@@ -38,6 +36,8 @@ internal sealed class StreamCall : ClientCall
         Payload.Release();
         Recycle();
     }
+
+    protected override bool HasRoomForCommand() => Replies!.HasRoomForCommand();
 
     protected override void Answer(in NodeReply reply)
     {

@@ -37,60 +37,75 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
-    public async Task From_twice_the_budget_on_large_results_of_commands_are_dropped_and_the_caller_learns_that_they_ran()
+    public async Task Far_beyond_the_budget_large_results_of_commands_are_dropped_and_the_caller_learns_that_they_ran()
     {
         await using NodeHost host = await StartAsync(ScriptedNode.Echo(), static options => options.AllReplyBytesMax = BudgetBytes);
         var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false };
         await using var endpoint = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
-        host.Transport.Shared.Replies.Add(2 * BudgetBytes);
+        host.Transport.Shared.Replies.Add(3 * BudgetBytes);
 
         EndpointReply dropped = await EchoAsync(65_537);
 
         Assert.Equal((ReplyStatus.ReplyUnavailable, 7ul), (dropped.Status, dropped.Index));
         Assert.StartsWith("The command was executed. Its result of 65537 bytes was dropped", dropped.Message);
         Assert.Equal(65_536, (await EchoAsync(65_536)).Body.Bytes.Length);
-        host.Transport.Shared.Replies.Add(-100_000);
+        await host.LoggedAsync("Dropped the result of an executed command");
+        host.Transport.Shared.Replies.Add(-3 * BudgetBytes / 4);
         Assert.Equal(500_000, (await EchoAsync(500_000)).Body.Bytes.Length);
 
         ValueTask<EndpointReply> EchoAsync(int bytes) =>
             endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[bytes] }, default);
     }
 
-    [Theory]
-    [InlineData(ClientCallKind.Query, 20 << 20, 20, ReplyStatus.Overloaded)]
-    [InlineData(ClientCallKind.Command, 10 << 20, 1, ReplyStatus.ReplyUnavailable)]
-    public async Task A_stream_that_has_stalled_is_closed_when_another_client_needs_its_room(
-        ClientCallKind kind, int budgetBytes, int timeoutSeconds, ReplyStatus withoutRoom)
+    [Fact]
+    public async Task A_stream_that_has_stalled_is_closed_when_another_client_needs_its_room()
+    {
+        await using StalledStream stalled = await StallAsync(budgetBytes: 20 << 20);
+
+        Assert.Equal(ReplyStatus.Overloaded, await stalled.CallOfAnotherAsync(ClientCallKind.Query));
+        stalled.Time.Advance(StallEviction.StallTimeout);
+        Assert.Equal(ReplyStatus.Ok, await stalled.CallOfAnotherAsync(ClientCallKind.Command));
+        Assert.Equal(ReplyStatus.Overloaded, await stalled.CallOfAnotherAsync(ClientCallKind.Query));
+
+        await stalled.Host.LoggedAsync("its replies too slowly");
+        await Wait.UntilAsync(() => !stalled.HoldsRoom, "the result is dropped");
+        Assert.Equal(ReplyStatus.Ok, await stalled.CallOfAnotherAsync(ClientCallKind.Query));
+    }
+
+    [Fact]
+    public async Task A_stream_that_holds_twice_the_budget_alone_loses_results_and_is_closed_without_a_refusal()
+    {
+        await using StalledStream stalled = await StallAsync(budgetBytes: 14 << 20);
+
+        Assert.Equal(ReplyStatus.Ok, await stalled.CallOfAnotherAsync(ClientCallKind.Command));
+        stalled.SendCommand();
+        await stalled.Host.LoggedAsync("Dropped the result of an executed command");
+
+        await Wait.UntilAsync(
+            () =>
+            {
+                stalled.Time.Advance(StallEviction.StallTimeout);
+                return !stalled.HoldsRoom;
+            },
+            "the stream is closed");
+        await stalled.Host.LoggedAsync("its replies too slowly");
+    }
+
+    private async Task<StalledStream> StallAsync(int budgetBytes)
     {
         // More than the buffers of the sockets take.
         const int ResultBytes = 30 << 20;
         var time = new FakeTimeProvider();
         var node = new ScriptedNode(static (_, request) =>
             ScriptedNode.Answer(request, body: new byte[request.Machine is null ? ResultBytes : 500_000]));
-        await using NodeHost host = await StartAsync(
+        NodeHost host = await StartAsync(
             node,
             options => (options.AllReplyBytesMax, options.MaxMessageSize, options.LaneQueueBytesMax, options.KeepAlive) =
                 (budgetBytes, 32 << 20, 32 << 20, false),
             time: time);
-        ReplyBudget budget = host.Transport.Shared.Replies;
-        var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit, KeepAlive = false, MaxMessageSize = 32 << 20 };
-        using var proxy = new SilencingProxy(host.Port) { BytesBeforeStall = 100_000 };
-        await using var stalling = new GrpcEndpoint(proxy.Address, options, NullLogger<GrpcEndpoint>.Instance);
-        await using var healthy = new GrpcEndpoint(host.Address, options, NullLogger<GrpcEndpoint>.Instance);
-        _ = stalling.SendAsync(new ClientRequest { Kind = ClientCallKind.Command }, default).AsTask();
-        await Wait.UntilAsync(() => !budget.HasRoomFor(1, bytesOfStream: 1), "the result waits");
-
-        time.Advance(TimeSpan.FromSeconds(timeoutSeconds - 0.1));
-        Assert.Equal(withoutRoom, await CallAsync());
-        time.Advance(TimeSpan.FromSeconds(1));
-        Assert.False(budget.HasRoomFor(1, bytesOfStream: 1));
-        Assert.Equal(withoutRoom, await CallAsync());
-
-        await host.LoggedAsync("its replies too slowly");
-        await Wait.UntilAsync(() => budget.HasRoomFor(1, bytesOfStream: 1), "the result is dropped");
-        Assert.Equal(ReplyStatus.Ok, await CallAsync());
-
-        async Task<ReplyStatus> CallAsync() =>
-            (await healthy.SendAsync(new ClientRequest { Kind = kind, Machine = "small" }, default)).Status;
+        var stalled = new StalledStream(host, time);
+        stalled.SendCommand();
+        await Wait.UntilAsync(() => stalled.HoldsRoom, "the result waits");
+        return stalled;
     }
 }

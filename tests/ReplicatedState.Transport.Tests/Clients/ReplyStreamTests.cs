@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Grpc.Core;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Wire;
@@ -64,7 +65,7 @@ public sealed class ReplyStreamTests
     [Fact]
     public void Slow_clients_share_half_of_the_budget_and_the_rest_serves_one_result_for_each_further_client()
     {
-        var budget = new ReplyBudget(16 << 20, TimeProvider.System);
+        var budget = new ReplyBudget(16 << 20, TimeProvider.System, NullLogger.Instance);
         ReplyStream[] streams = [.. Enumerable.Range(0, 11).Select(_ => new ReplyStream(unansweredMax: 1000, budget: budget))];
         foreach (ReplyStream stream in streams)
             WriteResults(stream, 20);
@@ -80,7 +81,7 @@ public sealed class ReplyStreamTests
     [InlineData(false)]
     public async Task A_result_takes_room_in_the_budget_until_it_is_written_or_its_stream_ends(bool isWritten)
     {
-        var budget = new ReplyBudget(1 << 20, TimeProvider.System);
+        var budget = new ReplyBudget(1 << 20, TimeProvider.System, NullLogger.Instance);
         var replies = new ReplyStream(unansweredMax: 10, budget: budget);
         var network = new StuckWriter();
         Task writing = replies.RunAsync(network, CancellationToken.None);
@@ -107,10 +108,10 @@ public sealed class ReplyStreamTests
     public async Task A_stream_counts_as_stalled_only_while_it_holds_large_replies_and_writes_none()
     {
         var time = new FakeTimeProvider();
-        var replies = new ReplyStream(unansweredMax: 10, budget: new ReplyBudget(1 << 20, time));
+        var replies = new ReplyStream(unansweredMax: 10, budget: new ReplyBudget(1 << 20, time, NullLogger.Instance));
         var network = new StuckWriter();
         Task writing = replies.RunAsync(network, CancellationToken.None);
-        time.Advance(ReplyBudget.StallTimeout);
+        time.Advance(StallEviction.StallTimeout);
         for (ulong id = 1; id <= 2; id++)
         {
             Assert.Equal(TimeSpan.Zero, replies.StalledFor);
@@ -118,8 +119,8 @@ public sealed class ReplyStreamTests
             replies.Write(id, new NodeReply { Body = new byte[100_000] });
         }
 
-        time.Advance(ReplyBudget.StallTimeout);
-        Assert.Equal(ReplyBudget.StallTimeout, replies.StalledFor);
+        time.Advance(StallEviction.StallTimeout);
+        Assert.Equal(StallEviction.StallTimeout, replies.StalledFor);
 
         await Wait.UntilAsync(() => network.Writes == 1, "the first write has begun");
         network.ReleaseOne();
@@ -129,7 +130,7 @@ public sealed class ReplyStreamTests
         replies.EndWhenAnswered();
         network.Release();
         await writing.WaitAsync(Wait.Limit);
-        time.Advance(ReplyBudget.StallTimeout);
+        time.Advance(StallEviction.StallTimeout);
         Assert.Equal(TimeSpan.Zero, replies.StalledFor);
     }
 

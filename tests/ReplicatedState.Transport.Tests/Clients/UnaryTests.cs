@@ -199,7 +199,7 @@ public sealed class UnaryTests
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
         Assert.Equal("CONSENSUS_OVERLOADED", refusal.Trailers.GetValue("consensus-error"));
-        time.Advance(ReplyBudget.StallTimeout);
+        time.Advance(StallEviction.StallTimeout);
         Assert.Equal(100_000, (await CallAsync(healthy, "Apply", small)).Body.Length);
         await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
 
@@ -210,12 +210,12 @@ public sealed class UnaryTests
     }
 
     [Fact]
-    public async Task A_large_result_of_a_command_is_dropped_from_twice_the_budget_on()
+    public async Task A_large_result_of_a_command_is_dropped_far_beyond_the_budget()
     {
         var node = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, body: new byte[100_000]));
         await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20);
         using GrpcChannel channel = GrpcChannel.ForAddress($"http://{host.Address}");
-        host.Transport.Shared.Replies.Add(2 << 20);
+        host.Transport.Shared.Replies.Add(3 << 20);
 
         var error = await Assert.ThrowsAsync<RpcException>(() => CallAsync(channel, "Apply", new ClientRequest()));
 
