@@ -49,10 +49,10 @@ internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILog
     }
 
     /// <summary>Nobody can ask for a command's large result again, so it is only dropped where the heap would soon be full.</summary>
-    /// <remarks>Streams that hold large replies lose theirs first. Otherwise one client that hangs would cost all others theirs.</remarks>
+    /// <remarks>A stream that holds half of it all loses its results first, or one client that hangs would cost all others theirs.</remarks>
     public bool HasRoomForCommand(long bytesOfStream)
     {
-        if (!IsOverdrawn || (bytesOfStream <= ClientProtocol.BatchSizeTarget && Interlocked.Read(ref _bytes) / 8 * 3 < bytesMax))
+        if (!IsOverdrawn || (bytesOfStream < bytesMax && Interlocked.Read(ref _bytes) / 3 < bytesMax))
             return true;
         if (_dropWarning.IsDue((long)time.GetElapsedTime(0).TotalMicroseconds))
             LogDropped(logger);

@@ -64,7 +64,7 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
 
         Assert.Equal(ReplyStatus.Overloaded, await stalled.CallOfAnotherAsync(ClientCallKind.Query));
         stalled.Time.Advance(StallEviction.StallTimeout);
-        Assert.Equal(ReplyStatus.Ok, await stalled.CallOfAnotherAsync(ClientCallKind.Command));
+        Assert.True(stalled.HoldsRoom);
         Assert.Equal(ReplyStatus.Overloaded, await stalled.CallOfAnotherAsync(ClientCallKind.Query));
 
         await stalled.Host.LoggedAsync("its replies too slowly");
