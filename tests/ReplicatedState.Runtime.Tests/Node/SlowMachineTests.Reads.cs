@@ -104,8 +104,10 @@ public sealed partial class SlowMachineTests
         }
     }
 
-    [Fact]
-    public void A_pause_of_the_process_during_one_leased_query_moves_queries_to_the_worker_only_briefly()
+    [Theory]
+    [InlineData(10_000, 0)]
+    [InlineData(100, 10_000)]
+    public void A_pause_of_the_process_during_one_leased_query_moves_queries_to_the_worker_only_briefly(int laterMs, int quickQueries)
     {
         TestCluster cluster = OneNodeWithLeases();
         Run(cluster.Leader, cluster, ApplyCallsOfProbation);
@@ -116,7 +118,14 @@ public sealed partial class SlowMachineTests
         cluster.RunUntil(() => paused.IsComplete);
         Assert.False(cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local).IsComplete);
 
-        cluster.RunFor(10_000);
+        for (int i = 0; i < quickQueries; i++)
+        {
+            cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local);
+            if (i % 1000 == 0)
+                cluster.RunFor(10);
+        }
+
+        cluster.RunFor(laterMs);
 
         Assert.True(cluster.Leader.Query(Tally.TotalOf("a"), ReadConsistency.Local).IsComplete);
     }

@@ -16,6 +16,9 @@ internal sealed class CallerPace
 
     private const long BriefPauseUsMax = 5_000_000;
 
+    /// <summary>A pause costs in proportion to the queries that it sends to the worker, so those shorten it.</summary>
+    private const long CreditUsPerQuery = 500;
+
     private long _pausedUntilUs;
     private long _slowEndedUs;
 
@@ -30,6 +33,13 @@ internal sealed class CallerPace
             Volatile.Write(ref _slowEndedUs, isSlow ? beganUs + tookUs : 0);
         else if (isSlow && beganUs >= slowEndedUs) // one pause of the process may have hit both
             Pause(beganUs, tookUs, PauseUsMax);
+    }
+
+    /// <summary>Records a query that has succeeded, on whichever thread.</summary>
+    public void CountAnywhere(long beganUs, long tookUs)
+    {
+        if (tookUs <= CallTimes.QuickUsMax && !Allows(beganUs))
+            Interlocked.Add(ref _pausedUntilUs, -CreditUsPerQuery);
     }
 
     /// <summary>Pauses after a single slow query.</summary>

@@ -117,7 +117,10 @@ internal sealed partial class Queries(
         ReplyStatus status = query.InPages
             ? RunInPages(query, body, out code, out message, out applied, out rest)
             : machine.Query(query.Payload.Memory, body, out code, out message, out applied);
-        Times.Count(query.Payload.Memory, status, node.Clock.MonotonicUs - beganUs);
+        long tookUs = node.Clock.MonotonicUs - beganUs;
+        Times.Count(query.Payload.Memory, status, tookUs);
+        if (status == ReplyStatus.Ok)
+            _pace.CountAnywhere(beganUs, tookUs);
         return status;
     }
 
