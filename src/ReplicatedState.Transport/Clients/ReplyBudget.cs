@@ -49,7 +49,7 @@ internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILog
     }
 
     /// <summary>Nobody can ask for a command's large result again, so it is only dropped where the heap would soon be full.</summary>
-    /// <remarks>A stream that holds half of it all loses its results first, or one client that hangs would cost all others theirs.</remarks>
+    /// <remarks>A stream that fills the limit alone loses its results first, or one hung client would cost all others theirs.</remarks>
     public bool HasRoomForCommand(long bytesOfStream)
     {
         if (!IsOverdrawn || (bytesOfStream < bytesMax && Interlocked.Read(ref _bytes) / 3 < bytesMax))
