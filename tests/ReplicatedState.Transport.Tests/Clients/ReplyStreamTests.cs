@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
