@@ -83,6 +83,9 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <summary>The transport of the opened stream.</summary>
     public string Transport => _call!.Transport;
 
+    /// <inheritdoc cref="IDialledStream.IsFallback"/>
+    public bool IsFallback => _call!.IsFallback;
+
     /// <summary>The <c>cluster_id</c> that the node of the opened stream has named; null for none.</summary>
     public string? ClusterId => _call!.Headers.GetValue(ClientProtocol.ClusterHeader);
 
@@ -137,12 +140,19 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
     /// <exception cref="OperationCanceledException">The node accepted the connection, but not the stream.</exception>
     public async Task OpenAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
     {
-        Metadata sent = ClientProtocol.Accept(_resultSizeMax);
-        if (IsOfMember)
-            sent.Add(ClientProtocol.MemberHeader, "1");
         using var opening = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Stopped);
-        await security.AddCredentialsAsync(sent, opening.Token).ConfigureAwait(false);
+        Metadata sent = await HeadersAsync(security, opening.Token).ConfigureAwait(false);
         Attach(await dialler.OpenAsync(ClientProtocol.Call, sent, greeting: null, opening.Token).ConfigureAwait(false));
+    }
+
+    /// <summary>Whether the node accepts a stream like this opened one over another transport. Sends no call.</summary>
+    /// <inheritdoc cref="OpenAsync" path="/exception"/>
+    public async Task<bool> ProbeUpgradeAsync(NodeDialler dialler, ClientSecurityOptions security, CancellationToken cancellationToken)
+    {
+        Metadata sent = await HeadersAsync(security, cancellationToken).ConfigureAwait(false);
+        using IDialledStream probe = await dialler
+            .RenewAsync(_call!, ClientProtocol.Call, sent, greeting: null, mayFallBack: false, cancellationToken).ConfigureAwait(false);
+        return probe.Transport != Transport && !probe.IsBeingRefused && probe.Headers.Get(ClientProtocol.FullHeader) is null;
     }
 
     /// <summary>Takes the stream that was opened.</summary>
@@ -194,6 +204,15 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
 
     /// <summary>Ends the stream. Its pending calls end as <see cref="Delivery.NotSent"/> or <see cref="Delivery.Lost"/>.</summary>
     public void End(string reason) => End(reason, ReplyStatus.Ok);
+
+    private async Task<Metadata> HeadersAsync(ClientSecurityOptions security, CancellationToken cancellationToken)
+    {
+        Metadata headers = ClientProtocol.Accept(_resultSizeMax);
+        if (IsOfMember)
+            headers.Add(ClientProtocol.MemberHeader, "1");
+        await security.AddCredentialsAsync(headers, cancellationToken).ConfigureAwait(false);
+        return headers;
+    }
 
     /// <summary>A node refuses only at the opening. A proxy can refuse later, when the node may have executed calls.</summary>
     private ReplyStatus RefusalOf(Exception failure) =>
