@@ -13,6 +13,9 @@ internal sealed class ResultSizes
     /// <summary>The group doesn't keep longer results.</summary>
     private const int KeptBytesMax = 64 * 1024;
 
+    /// <summary>Longer results take no room in a session, but a node drops them if too many wait for the network.</summary>
+    private const int UnkeptDivisor = 8;
+
     private int _results;
     private int _bytes;
 
@@ -22,7 +25,7 @@ internal sealed class ResultSizes
     public void Add(int bytes)
     {
         _results++;
-        _bytes += bytes <= KeptBytesMax ? bytes : 0;
+        _bytes += bytes <= KeptBytesMax ? bytes : bytes / UnkeptDivisor;
         if (_bytes >= BudgetBytes || _results == ClientSession.Window)
             (Fitting, _results, _bytes) = (_results, 0, 0);
         else if (_results > Fitting)

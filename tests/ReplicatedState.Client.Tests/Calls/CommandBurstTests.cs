@@ -73,13 +73,27 @@ public sealed class CommandBurstTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Results_that_the_group_does_not_keep_hold_up_no_commands()
+    public async Task A_few_results_that_the_group_does_not_keep_hold_up_no_commands()
     {
         await AnswerAsync(Begin(20, Large + 1));
 
         Begin(1000, resultBytes: 1);
 
         Assert.Equal((1000, 1), (_unanswered.Count, _cluster.SessionsOpened));
+    }
+
+    [Theory]
+    [InlineData(256 * 1024, 64)]
+    [InlineData(1024 * 1024, 16)]
+    [InlineData(4 * 1024 * 1024, 4)]
+    public async Task Results_that_the_group_does_not_keep_are_under_way_up_to_16_MiB(int resultBytes, int atOnce)
+    {
+        await AnswerAsync(Begin(atOnce, resultBytes));
+
+        Task[] commands = Begin(2 * atOnce, resultBytes);
+
+        Assert.Equal(atOnce, _unanswered.Count);
+        await AnswerAsync(commands);
     }
 
     [Fact]
