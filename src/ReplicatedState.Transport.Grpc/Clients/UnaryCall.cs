@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.Client.Wire;
 using ReplicatedState.Consensus;
@@ -13,6 +14,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
     private readonly TaskCompletionSource<WireMessage> _reply = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ClientAcceptor _acceptor = null!;
     private HttpContext _request = null!;
+    private object _connection = null!;
     private UnaryReplyRoom? _room;
     private bool _hasEnded;
 
@@ -33,6 +35,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
     public void Attach(ClientAcceptor acceptor, HttpContext request)
     {
         (_acceptor, _request) = (acceptor, request);
+        _connection = request.Features.Get<IConnectionItemsFeature>() ?? (object)this;
         request.Response.RegisterForDispose(this);
     }
 
@@ -46,7 +49,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
         }
     }
 
-    protected override bool HasRoomForCommand() => Budget.HasRoomForCommand(bytesOfStream: 0);
+    protected override bool HasRoomForCommand() => Budget.HasRoomForCommand(UnaryReplyRoom.BytesOf(_connection));
 
     protected override void Answer(in NodeReply reply)
     {
@@ -75,7 +78,7 @@ internal sealed class UnaryCall : ClientCall, IDisposable
     private void TakeRoom(int bytes)
     {
         lock (_reply)
-            _room = _hasEnded ? null : new UnaryReplyRoom(_acceptor, _request, bytes);
+            _room = _hasEnded ? null : new UnaryReplyRoom(_acceptor, _request, _connection, bytes);
     }
 
     private static UnaryCall Deserialize(DeserializationContext context)

@@ -33,8 +33,16 @@ internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILog
         Interlocked.Add(ref _bytes, bytes);
         if (!IsOverdrawn || Interlocked.Exchange(ref _isWatched, true))
             return;
-        using (DetachedFlow.Enter())
-            _ = WatchAsync();
+        try
+        {
+            using (DetachedFlow.Enter())
+                _ = WatchAsync();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The caller would never release the counted bytes. The next reply starts the watch.
+            Volatile.Write(ref _isWatched, false);
+        }
     }
 
     /// <summary>The second half is for streams that hold nothing. Slow clients must not stop those, so a page always fits.</summary>

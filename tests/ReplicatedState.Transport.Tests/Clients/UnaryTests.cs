@@ -188,13 +188,7 @@ public sealed class UnaryTests
         await using NodeHost host = await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: time);
         using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
         using var stalling = new HttpClient();
-        using var read = new HttpRequestMessage(HttpMethod.Post, $"http://{host.Address}/replicatedstate.client.v1.StateMachines/Read")
-        {
-            Version = new Version(2, 0),
-            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
-            Content = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } },
-        };
-        using HttpResponseMessage unread = await stalling.SendAsync(read, HttpCompletionOption.ResponseHeadersRead);
+        using HttpResponseMessage unread = await CallWithoutReadingAsync(stalling, host, "Read");
         var small = new ClientRequest { Machine = "small" };
 
         var refusal = await Assert.ThrowsAsync<RpcException>(() => CallAsync(healthy, "Read", small));
@@ -224,6 +218,23 @@ public sealed class UnaryTests
     }
 
     [Fact]
+    public async Task A_connection_that_does_not_read_loses_its_results_of_commands_before_others_do()
+    {
+        var node = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, body: new byte[1 << 20]));
+        await using NodeHost host =
+            await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: new FakeTimeProvider());
+        using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
+        using var stalling = new HttpClient();
+        using HttpResponseMessage first = await CallWithoutReadingAsync(stalling, host, "Apply");
+        using HttpResponseMessage second = await CallWithoutReadingAsync(stalling, host, "Apply");
+
+        using HttpResponseMessage third = await CallWithoutReadingAsync(stalling, host, "Apply");
+
+        Assert.Equal([$"{(int)StatusCode.DataLoss}"], third.Headers.GetValues("grpc-status"));
+        Assert.Equal(1 << 20, (await CallAsync(healthy, "Apply", new ClientRequest())).Body.Length);
+    }
+
+    [Fact]
     public async Task A_large_reply_for_a_caller_that_has_left_holds_no_room()
     {
         var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
@@ -240,6 +251,15 @@ public sealed class UnaryTests
 
         await Wait.UntilAsync(() => host.Transport.Shared.Replies.HasRoomFor(1, bytesOfStream: 1), "no reply is counted");
     }
+
+    private static Task<HttpResponseMessage> CallWithoutReadingAsync(HttpClient client, NodeHost host, string method) => client.SendAsync(
+        new HttpRequestMessage(HttpMethod.Post, $"http://{host.Address}/replicatedstate.client.v1.StateMachines/{method}")
+        {
+            Version = new Version(2, 0),
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = new ByteArrayContent(new byte[5]) { Headers = { ContentType = new("application/grpc") } },
+        },
+        HttpCompletionOption.ResponseHeadersRead);
 
     private static async Task<ClientReply> CallAsync(
         GrpcChannel channel, string method, ClientRequest request, CancellationToken cancellationToken = default) =>

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Groups;
 /// </summary>
 internal sealed class CallerPace
 {
-    /// <summary>With this, slow queries take a hundredth of their callers' time.</summary>
+    /// <summary>With this, slow queries take a hundredth of their callers' time, unless quick ones shorten the pause.</summary>
     private const int PauseFactor = 100;
 
     /// <summary>Pauses are limited, because the whole process may have stood still during a query.</summary>
