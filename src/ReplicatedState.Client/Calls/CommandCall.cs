@@ -155,7 +155,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     protected override void NoteResult(in EndpointReply reply, IClientEndpoint endpoint)
     {
         base.NoteResult(reply, endpoint);
-        _resultBytes = reply.Body.Bytes.Length;
+        _resultBytes = reply.Status == ReplyStatus.ReplyUnavailable ? null : reply.Body.Bytes.Length; // a dropped result wasn't small
         Route.Reader.MoveTo(endpoint);
         Route.LeaderWait.End();
         Route.ReaderWait.End();

@@ -85,8 +85,9 @@ public sealed class CommandBurstTests : IAsyncLifetime
     [Theory]
     [InlineData(256 * 1024, 64)]
     [InlineData(1024 * 1024, 16)]
+    [InlineData(4_000_000, 8)]
     [InlineData(4 * 1024 * 1024, 4)]
-    public async Task Results_that_the_group_does_not_keep_are_under_way_up_to_16_MiB(int resultBytes, int atOnce)
+    public async Task Results_that_the_group_does_not_keep_limit_the_commands_under_way(int resultBytes, int atOnce)
     {
         await AnswerAsync(Begin(atOnce, resultBytes));
 
@@ -94,6 +95,23 @@ public sealed class CommandBurstTests : IAsyncLifetime
 
         Assert.Equal(atOnce, _unanswered.Count);
         await AnswerAsync(commands);
+    }
+
+    [Fact]
+    public async Task Dropped_results_do_not_widen_the_window()
+    {
+        await AnswerAsync(Begin(8, Large));
+        for (int i = 0; i < 100; i++)
+        {
+            Task dropped = Begin(1, resultBytes: 1)[0];
+            Assert.True(_unanswered.TryDequeue(out (Sent Command, TaskCompletionSource<EndpointReply> Reply) next));
+            next.Reply.SetResult(Reply.Of(ReplyStatus.ReplyUnavailable));
+            await Assert.ThrowsAsync<CommandReplyUnavailableException>(() => dropped);
+        }
+
+        Begin(1000, resultBytes: 1);
+
+        Assert.Equal(LargeAtOnce, _unanswered.Count);
     }
 
     [Fact]
