@@ -51,8 +51,8 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
     private async Task<IDialledStream> DialAsync(
         StreamName name, Metadata headers, IOutgoingMessage? greeting, bool mayFallBack, CancellationToken cancellation)
     {
-        // An attempt that an upgrade used up is followed by one without offers.
-        TransportUpgrade? upgrade = Interlocked.Exchange(ref _unanswered, null);
+        // An attempt that an upgrade used up is followed by one without offers. Attempts that only test the upgrade don't count.
+        TransportUpgrade? upgrade = mayFallBack ? Interlocked.Exchange(ref _unanswered, null) : null;
         HasAnswered = upgrade is not null;
         Exception? failure = null;
         for (int offers = upgrade is null ? OffersMax : 0; offers > 0;)
@@ -75,7 +75,8 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
             }
             catch (Exception e) when (ConnectionFailure.IsOne(e))
             {
-                Volatile.Write(ref _unanswered, cancellation.IsCancellationRequested ? upgrade : null);
+                if (mayFallBack)
+                    Volatile.Write(ref _unanswered, cancellation.IsCancellationRequested ? upgrade : null);
                 cancellation.ThrowIfCancellationRequested();
                 (failure, offers) = e is OperationCanceledException ? (null, 0) : (e, offers - 1);
             }

@@ -1,4 +1,3 @@
-using ReplicatedState.Client.Calls;
 using ReplicatedState.Client.Connections;
 
 namespace ReplicatedState.Client.Grpc;
@@ -7,8 +6,19 @@ namespace ReplicatedState.Client.Grpc;
 // A probe finds that out, because calls wait while their stream opens, and a proxy may leave that attempt unanswered.
 public sealed partial class GrpcEndpoint
 {
+    private const int ProbeDoublingsMax = 6;
     private static readonly TimeSpan FirstProbeDelay = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ProbeDelayMax = TimeSpan.FromMinutes(30);
+
+    /// <summary>Counts across streams, because a renewal can fall back again after its probe has passed.</summary>
+    private int _probes;
+
+    private Task<string> ServeOpenedAsync(CallStream stream, NodeDialler dialler)
+    {
+        if (stream.IsFallback)
+            return ServeFallbackAsync(stream, dialler);
+        Volatile.Write(ref _probes, 0);
+        return stream.ServeAsync();
+    }
 
     private async Task<string> ServeFallbackAsync(CallStream stream, NodeDialler dialler)
     {
@@ -21,19 +31,21 @@ public sealed partial class GrpcEndpoint
         finally
         {
             await ended.CancelAsync().ConfigureAwait(false);
+            dialler.CloseIfUnused(); // it would take one of the node's places for clients
         }
     }
 
     private async Task RenewOnceUpgradePassesAsync(CallStream stream, NodeDialler dialler, CancellationToken ended)
     {
-        for (TimeSpan delay = FirstProbeDelay; ; delay = RetriedCall.Min(2 * delay, ProbeDelayMax))
+        do
         {
-            await Task.Delay(delay, _time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            TimeSpan delay = FirstProbeDelay * (1 << Math.Min(Volatile.Read(ref _probes), ProbeDoublingsMax));
+            await Task.Delay(ConnectionAge.Draw(delay), _time, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (ended.IsCancellationRequested)
                 return;
-            if (await UpgradePassesAsync(stream, dialler, ended).ConfigureAwait(false))
-                break;
+            Interlocked.Increment(ref _probes);
         }
+        while (!await UpgradePassesAsync(stream, dialler, ended).ConfigureAwait(false));
 
         lock (_gate)
         {
@@ -46,8 +58,7 @@ public sealed partial class GrpcEndpoint
     {
         try
         {
-            // Longer than the upgrade's own timeout. The dialler skips an upgrade next time if it has used up a whole attempt.
-            using var timeout = new CancellationTokenSource(2 * _connections.ConnectTimeout, _time);
+            using var timeout = new CancellationTokenSource(_connections.ConnectTimeout, _time);
             using var probing = CancellationTokenSource.CreateLinkedTokenSource(ended, timeout.Token);
             return await stream.ProbeUpgradeAsync(dialler, _security, probing.Token).ConfigureAwait(false);
         }

@@ -264,7 +264,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         }
 
         LogOpened(_logger, Address, stream.Transport);
-        string end = await (stream.IsFallback ? ServeFallbackAsync(stream, dialler) : stream.ServeAsync()).ConfigureAwait(false);
+        string end = await ServeOpenedAsync(stream, dialler).ConfigureAwait(false);
         _cluster.OnEnded();
         LogEnded(_logger, Address, end);
     }

@@ -1,10 +1,11 @@
+using System.Diagnostics;
 using System.IO.Pipelines;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Tests.Hosts;
 
 namespace ReplicatedState.Transport.Tests.Tcp;
@@ -16,11 +17,20 @@ public sealed class ClientFallbackTests : IAsyncLifetime
     private const int DialsPerAttempt = 2;
 
     private readonly FakeTimeProvider _time = new();
+    private readonly ScriptedNode _node = new(static (node, request) =>
+    {
+        if (request.Kind == RequestKind.Watch)
+            node.Kept.Enqueue(request);
+        else
+            ScriptedNode.Answer(request);
+    });
+
     private NodeHost _host = null!;
     private LoggerFactory _loggers = null!;
     private GrpcEndpoint _endpoint = null!;
     private volatile Tcp _tcp = Tcp.Closed;
     private int _blockedDials;
+    private int _openConnections;
 
     private enum Tcp
     {
@@ -31,7 +41,7 @@ public sealed class ClientFallbackTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _host = await NodeHost.StartAsync(ScriptedNode.Echo(), isTcp: true, listen: FilterTcp);
+        _host = await NodeHost.StartAsync(_node, isTcp: true, listen: FilterTcp);
         _loggers = new LoggerFactory([_host.Log]);
         var options = new ReplicatedStateClientOptions { TimeProvider = _time, ConnectTimeout = TimeSpan.FromDays(1), KeepAlive = false };
         _endpoint = new GrpcEndpoint(_host.Address, options, _loggers.CreateLogger<GrpcEndpoint>());
@@ -55,8 +65,22 @@ public sealed class ClientFallbackTests : IAsyncLifetime
         _tcp = Tcp.Passed;
 
         await AdvanceUntilAsync(() => Logged("is open (TCP)") == 1, "the client has moved");
-        await _host.LoggedAsync($"The stream to {_host.Address} ended");
         Assert.Equal(2, Logged("is open"));
+    }
+
+    [Fact]
+    public async Task A_call_under_way_outlasts_the_move_and_then_the_former_connection_is_closed()
+    {
+        Task<EndpointReply> watch =
+            _endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Watch, Timeout = TimeSpan.FromDays(1) }, default).AsTask();
+        await Wait.UntilAsync(() => !_node.Kept.IsEmpty, "the node has the call");
+        _tcp = Tcp.Passed;
+        await AdvanceUntilAsync(() => Logged("is open (TCP)") == 1, "the client has moved");
+
+        ScriptedNode.Answer(_node.Kept.Single());
+
+        Assert.Equal((Delivery.Answered, ReplyStatus.Ok), ((await watch).Delivery, (await watch).Status));
+        await AdvanceUntilAsync(() => Volatile.Read(ref _openConnections) == 1, "only the TCP connection is left");
     }
 
     [Fact]
@@ -68,7 +92,7 @@ public sealed class ClientFallbackTests : IAsyncLifetime
         await CallAsync();
         await _endpoint.DisposeAsync();
 
-        await Wait.UntilAsync(() => Volatile.Read(ref _blockedDials) == DialsPerAttempt, "the probe's connection is closed");
+        await Wait.UntilAsync(() => Volatile.Read(ref _openConnections) == 0, "the probe's connection is closed too");
     }
 
     private int Logged(string text) => _host.Log.Lines.Count(line => line.Text.Contains(text, StringComparison.Ordinal));
@@ -81,9 +105,9 @@ public sealed class ClientFallbackTests : IAsyncLifetime
 
     private async Task AdvanceUntilAsync(Func<bool> condition, string what)
     {
-        for (int seconds = 0; !condition(); seconds += 5)
+        for (var waited = Stopwatch.StartNew(); !condition();)
         {
-            Assert.True(seconds < 5 * 3600, $"It did not happen: {what}");
+            Assert.True(waited.Elapsed < Wait.Limit, $"It did not happen: {what}");
             _time.Advance(TimeSpan.FromSeconds(5));
             await CallAsync();
             await Task.Delay(5);
@@ -96,17 +120,13 @@ public sealed class ClientFallbackTests : IAsyncLifetime
         ReadResult read = await input.ReadAsync();
         Tcp fate = read.Buffer.FirstSpan.StartsWith("PRI"u8) ? Tcp.Passed : _tcp;
         input.AdvanceTo(read.Buffer.Start);
+        Interlocked.Increment(ref _openConnections);
         if (fate == Tcp.Passed)
-        {
             await next(connection);
-            return;
-        }
-
-        Interlocked.Increment(ref _blockedDials);
+        else
+            Interlocked.Increment(ref _blockedDials);
         if (fate == Tcp.Unanswered)
-        {
             await input.CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            Interlocked.Decrement(ref _blockedDials);
-        }
+        Interlocked.Decrement(ref _openConnections);
     });
 }
