@@ -77,6 +77,8 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
 
         internal override bool IsAbandoned => _call!.IsAbandoned;
 
+        internal override bool HasRoomForLargeResult => _call!.HasRoomForLargeResult;
+
         internal override bool IsThroughGateway => true;
 
         public static LocalAttempt Of(ClientGateway gateway, NodeRequest call) =>

@@ -62,6 +62,7 @@ internal static class NodeFactory
             Labels = LabelReader.Of(options),
             Peers = [.. options.Peers.Select(peer => new PeerAddress(peer.Id, NodeAddresses.HostAndPort(peer.Address, peer.Port)))],
             OpenResultBytesMax = heap.Fit(CursorLimits.TotalBytesMax),
+            ResultBacklogBytesMax = heap.Fit(NodeOptions.UsualResultBacklogBytes),
             UsesDiscovery = options.Discovery.IsOn,
             ExpectedNodes = options.Bootstrap == "never" ? 0 : options.Discovery.ExpectedNodes,
             Raft = new RaftOptions

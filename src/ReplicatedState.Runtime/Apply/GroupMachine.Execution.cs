@@ -76,7 +76,7 @@ public sealed partial class GroupMachine
             reply = new ReplicatedReply(status, _reply.WrittenSpan);
         }
 
-        AppliedCommand = new AppliedCommand(commandId, reply.Status, _timersUs);
+        AppliedCommand = new AppliedCommand(commandId, reply.Status, _timersUs, reply.Bytes.Length);
         _history.Remember(call, reply, InEffect.Level >= BehaviorLevels.PlacesKept ? new LogPosition(entry.Index, entry.Term) : default);
         return true;
     }

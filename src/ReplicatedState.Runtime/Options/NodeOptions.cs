@@ -6,6 +6,7 @@ namespace ReplicatedState.Runtime.Options;
 public sealed record NodeOptions
 {
     internal const int ShardsMax = 64;
+    internal const long UsualResultBacklogBytes = 32 * 1024 * 1024;
     private const int NameLengthMax = 64;
 
     /// <summary>
@@ -81,6 +82,9 @@ public sealed record NodeOptions
     /// The most bytes of paged results that this node keeps for its clients; a single result may exceed it. Default: 256 MiB.
     /// </summary>
     public long OpenResultBytesMax { get; init; } = CursorLimits.TotalBytesMax;
+
+    /// <summary>The most bytes of large results that the unapplied commands of a group are expected to return.</summary>
+    internal long ResultBacklogBytesMax { get; init; } = UsualResultBacklogBytes;
 
     /// <summary>Whether the host fills the node's address book. Without peers, the node then chooses the founders from it.</summary>
     internal bool UsesDiscovery { get; init; }

@@ -85,6 +85,9 @@ public abstract class NodeRequest
     /// <summary>Whether the caller has cancelled the call or has left, so that it needn't run. Any thread.</summary>
     internal virtual bool IsAbandoned => false;
 
+    /// <summary>Whether a command may enter the log although it will probably have a large result. Any thread.</summary>
+    internal virtual bool HasRoomForLargeResult => true;
+
     /// <summary>Whether the read is about this node's own replica, so that the leader can't answer it instead.</summary>
     internal virtual bool IsBoundToReplica => false;
 

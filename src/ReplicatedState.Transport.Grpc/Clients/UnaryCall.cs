@@ -29,6 +29,8 @@ internal sealed class UnaryCall : ClientCall, IDisposable
 
     internal override bool IsAbandoned => Cancellation.IsCancellationRequested;
 
+    internal override bool HasRoomForLargeResult => Budget.AdmitsCommand(UnaryReplyRoom.BytesOf(_connection));
+
     private ReplyBudget Budget => _acceptor.Replies;
 
     /// <summary>Ties the call to its request, before it is submitted.</summary>

@@ -56,6 +56,15 @@ internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILog
         return false;
     }
 
+    /// <summary>A command with a large result is refused one budget before <see cref="HasRoomForCommand"/> drops its result.</summary>
+    public bool AdmitsCommand(long bytesOfStream)
+    {
+        if (!IsOverdrawn)
+            return bytesOfStream < bytesMax / 2 || Interlocked.Read(ref _bytes) < bytesMax;
+        Notify(); // the watch may have ended just before, and refused commands add no reply that would start it
+        return false;
+    }
+
     /// <summary>Nobody can ask for a command's large result again, so it is only dropped where the heap would soon be full.</summary>
     /// <remarks>A stream that fills the limit alone loses its results first, or one hung client would cost all others theirs.</remarks>
     public bool HasRoomForCommand(long bytesOfStream)

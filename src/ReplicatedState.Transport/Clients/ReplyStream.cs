@@ -66,6 +66,9 @@ internal sealed class ReplyStream(
         _ => false,
     };
 
+    /// <inheritdoc cref="ReplyBudget.AdmitsCommand"/>
+    public bool AdmitsCommand() => budget?.AdmitsCommand(Volatile.Read(ref _countedBytes)) != false;
+
     /// <inheritdoc cref="ReplyBudget.HasRoomForCommand"/>
     public bool HasRoomForCommand() => budget?.HasRoomForCommand(Volatile.Read(ref _countedBytes)) != false;
 

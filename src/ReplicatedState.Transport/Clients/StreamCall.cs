@@ -21,6 +21,8 @@ internal sealed class StreamCall : ClientCall
 
     internal override bool IsAbandoned => Replies!.IsUnwanted(Id);
 
+    internal override bool HasRoomForLargeResult => Replies!.AdmitsCommand();
+
     /// <summary>Creates a call from a received message in a slab.</summary>
     public static StreamCall Read(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {

@@ -63,6 +63,7 @@ public sealed class ContainerSettingsTests
 
         Assert.Equal(
             (64L << 20, backlogMiB << 20, 8L << 20), (node.OpenResultBytesMax, node.Raft.BacklogBytes, node.Raft.LogCacheBytes));
+        Assert.Equal(8L << 20, node.ResultBacklogBytesMax);
     }
 
     private static NodeConfiguration Read(string[] settings) => NodeConfiguration.Read(

@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Wire;
+using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Transport.Clients;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -57,6 +59,22 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
             endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Command, Payload = new byte[bytes] }, default);
     }
 
+    [Theory]
+    [InlineData(32, true, true)]
+    [InlineData(20, false, true)]
+    [InlineData(14, false, false)]
+    public async Task A_stream_that_fills_the_budget_lacks_room_for_commands_before_others_do(int budgetMiB, bool own, bool other)
+    {
+        var hasRoom = new ConcurrentQueue<bool>();
+        await using StalledStream stalled = await StallAsync(budgetMiB << 20, call => hasRoom.Enqueue(call.HasRoomForLargeResult));
+        Assert.Equal(ReplyStatus.Ok, await stalled.CallOfAnotherAsync(ClientCallKind.Command));
+
+        stalled.SendCommand();
+
+        await Wait.UntilAsync(() => hasRoom.Count == 3, "the node has the command");
+        Assert.Equal([true, other, own], hasRoom);
+    }
+
     [Fact]
     public async Task A_stream_that_has_stalled_is_closed_when_another_client_needs_its_room()
     {
@@ -91,13 +109,16 @@ public abstract class ReplyBudgetTests(bool isTcp) : EveryTransport(isTcp)
         await stalled.Host.LoggedAsync("its replies too slowly");
     }
 
-    private async Task<StalledStream> StallAsync(int budgetBytes)
+    private async Task<StalledStream> StallAsync(int budgetBytes, Action<NodeRequest>? onCall = null)
     {
         // More than the buffers of the sockets take.
         const int ResultBytes = 30 << 20;
         var time = new FakeTimeProvider();
-        var node = new ScriptedNode(static (_, request) =>
-            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? ResultBytes : 500_000]));
+        var node = new ScriptedNode((_, request) =>
+        {
+            onCall?.Invoke(request);
+            ScriptedNode.Answer(request, body: new byte[request.Machine is null ? ResultBytes : 500_000]);
+        });
         NodeHost host = await StartAsync(
             node,
             options => (options.AllReplyBytesMax, options.MaxMessageSize, options.LaneQueueBytesMax, options.KeepAlive) =

@@ -220,7 +220,12 @@ public sealed class UnaryTests
     [Fact]
     public async Task A_connection_that_does_not_read_loses_its_results_of_commands_before_others_do()
     {
-        var node = new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, body: new byte[1 << 20]));
+        List<bool> hasRoom = [];
+        var node = new ScriptedNode((_, request) =>
+        {
+            hasRoom.Add(request.HasRoomForLargeResult);
+            ScriptedNode.Answer(request, body: new byte[1 << 20]);
+        });
         await using NodeHost host =
             await NodeHost.StartAsync(node, static options => options.AllReplyBytesMax = 1 << 20, time: new FakeTimeProvider());
         using GrpcChannel healthy = GrpcChannel.ForAddress($"http://{host.Address}");
@@ -232,6 +237,7 @@ public sealed class UnaryTests
 
         Assert.Equal([$"{(int)StatusCode.DataLoss}"], third.Headers.GetValues("grpc-status"));
         Assert.Equal(1 << 20, (await CallAsync(healthy, "Apply", new ClientRequest())).Body.Length);
+        Assert.Equal([true, false], hasRoom[..2]);
     }
 
     [Fact]

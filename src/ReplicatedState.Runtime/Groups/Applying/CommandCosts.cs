@@ -5,12 +5,18 @@ using ReplicatedState.Runtime.Requests;
 
 namespace ReplicatedState.Runtime.Groups;
 
-/// <summary>The time that each of a machine's commands has taken lately, and the work in a leader's log. Owned by the shard.</summary>
+/// <summary>
+/// The time that each of a machine's commands has taken lately, the size of its results, and the sums of both in a leader's log. Owned by
+/// the shard.
+/// </summary>
 /// <remarks>An average of all entries would let a burst of a slow command enter the log whole, after a time of quick ones.</remarks>
 internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, ShardBacklog shard, CallTimes times)
 {
     /// <summary>So many calls of a command enter the log before its time is known.</summary>
     private const int UnknownMax = 64;
+
+    /// <summary>Smaller results don't count, because a node never drops them.</summary>
+    private const int SmallResultMax = 64 * 1024;
 
     private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
@@ -21,11 +27,17 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     /// <summary>This group's part of the shard's backlog.</summary>
     private long _ownUs;
 
+    /// <summary>Spares most machines a lookup for each call.</summary>
+    private bool _hadLargeResult;
+
     /// <inheritdoc cref="ShardBacklog.GroupUsMax"/>
     public double BacklogUsMax => shard.GroupUsMax;
 
     /// <summary>The expected time of the commands that this leader has proposed and not applied yet.</summary>
     public double BacklogUs { get; private set; }
+
+    /// <summary>The expected bytes of their large results.</summary>
+    public long BacklogResultBytes { get; private set; }
 
     /// <summary>The expected time of the commands that may follow now.</summary>
     public double RoomUs
@@ -57,6 +69,22 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         foreach (NodeRequest call in calls)
             us += UsOf(call);
         return us;
+    }
+
+    /// <summary>The expected size of a call's result if that is large, otherwise 0.</summary>
+    public int ResultBytesOf(NodeRequest call) =>
+        _hadLargeResult && call.Kind == RequestKind.Command ? Find(call.CommandId).LargeResultBytes : 0;
+
+    /// <summary>Whether any of some calls is expected to have a large result.</summary>
+    public bool HasLargeResult(ReadOnlySpan<NodeRequest> calls)
+    {
+        for (int at = 0; _hadLargeResult && at < calls.Length; at++)
+        {
+            if (ResultBytesOf(calls[at]) > 0)
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>Whether an entry has a command that isn't known to be quick enough for the shard.</summary>
@@ -91,7 +119,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     /// <summary>An entry was applied. <see cref="Publish"/> follows after the last one of a slice.</summary>
     public void OnApplied(ulong index, AppliedCommand? applied, long elapsedUs)
     {
-        if (applied is not (var id, var status, var timersUs))
+        if (applied is not (var id, var status, var timersUs, var resultBytes))
             return;
         Command command = Find(id);
         if (index >= _firstIndex)
@@ -99,6 +127,8 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         if (status is null)
             return;
         command.Count(elapsedUs);
+        command.CountResult(resultBytes);
+        _hadLargeResult |= resultBytes > SmallResultMax;
         times.Count(id, status.Value, elapsedUs - timersUs);
     }
 
@@ -107,11 +137,12 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     {
         if (_firstIndex == None)
             return;
-        (double ownUs, BacklogUs) = (0, 0);
+        (double ownUs, BacklogUs, BacklogResultBytes) = (0, 0, 0);
         foreach (Command command in _byId.Values)
         {
             double us = OwnUsOf(command);
             (ownUs, BacklogUs) = (ownUs + (command.Unapplied * us), BacklogUs + (command.Unapplied * WithHandOvers(us)));
+            BacklogResultBytes += (long)command.Unapplied * command.LargeResultBytes;
         }
 
         shard.Replace(_ownUs, (long)ownUs);
@@ -138,12 +169,21 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
         /// <summary>So many calls in a row, each so many times slower than the average, are a change of the load and not a pause.</summary>
         private const int Change = 4;
 
+        /// <summary>Each smaller result takes this part off the estimate, so a large one is forgotten after about a hundred.</summary>
+        private const int ResultFading = 32;
+
         private (int Calls, long Us) _slower;
         private bool _hasRunTwice;
+        private int _resultBytes;
 
         public CallCost Cost { get; } = new();
 
         public int Unapplied { get; set; }
+
+        public int LargeResultBytes => _resultBytes > SmallResultMax ? _resultBytes : 0;
+
+        /// <summary>A larger result counts at once, because too low an estimate loses results, and too high a one only some time.</summary>
+        public void CountResult(int bytes) => _resultBytes = Math.Max(bytes, _resultBytes - (_resultBytes / ResultFading));
 
         public void Count(long elapsedUs)
         {

@@ -26,6 +26,8 @@ internal sealed class CommandQueue(
     /// <summary>A command needs this many times its expected wait, because the speeds vary.</summary>
     private const double WaitMargin = 1.25;
 
+    private const string NoRoomForResult = "Commands return large results faster than their clients receive them.";
+
     private readonly List<NodeRequest> _waiting = [];
     private readonly CallerPatience _patience = new();
     private long _bytes;
@@ -66,7 +68,8 @@ internal sealed class CommandQueue(
 
         // A few at a time would take a sync each.
         room = room < Math.Min(backlogMax / 8, wanted) ? 0 : Math.Min(room, lag.Room);
-        if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes && apply.Costs.UsOf(arrived) < roomUs)
+        if (!isLasting && _waiting.Count == 0 && wanted <= room && wantedBytes <= roomBytes && apply.Costs.UsOf(arrived) < roomUs
+            && !apply.Costs.HasLargeResult(arrived))
             return;
 
         _waiting.EnsureCapacity(wanted); // a failure in the loop would leave calls in both lists
@@ -170,6 +173,8 @@ internal sealed class CommandQueue(
     private void ReleaseNext(long room, long roomBytes, double roomUs, List<NodeRequest> commands)
     {
         (long nowUs, long backlog, int oldest, int newest) = (node.Clock.MonotonicUs, Backlog, 0, _waiting.Count);
+        long roomForResults = node.Options.ResultBacklogBytesMax - apply.Costs.BacklogResultBytes;
+        HashSet<NodeRequest>? withoutRoom = null;
         while (oldest < newest && room > 0 && (roomUs > 0 || backlog < BacklogMin))
         {
             if (roomBytes <= 0)
@@ -178,13 +183,35 @@ internal sealed class CommandQueue(
                 break;
             }
 
-            NodeRequest next = _patience.IsPatient(_waiting[oldest], nowUs) ? _waiting[oldest++] : _waiting[--newest];
-            (room, backlog) = (room - 1, backlog + 1);
+            bool isPatient = _patience.IsPatient(_waiting[oldest], nowUs);
+            NodeRequest next = _waiting[isPatient ? oldest : newest - 1];
+            int resultBytes = apply.Costs.ResultBytesOf(next);
+            if (resultBytes > 0 && roomForResults <= 0 && backlog > 0)
+                break;
+            (oldest, newest) = isPatient ? (oldest + 1, newest) : (oldest, newest - 1);
+
+            // If it waited for its caller, a slow client would hold up the commands of all others.
+            if (resultBytes > 0 && !next.HasRoomForLargeResult)
+            {
+                (withoutRoom ??= []).Add(next);
+                continue;
+            }
+
+            (room, backlog, roomForResults) = (room - 1, backlog + 1, roomForResults - resultBytes);
             (roomBytes, roomUs) = (roomBytes - CommitWindow.SizeOf(next), roomUs - apply.Costs.UsOf(next));
         }
 
         Release(from: newest, _waiting.Count - newest, commands);
         Release(from: 0, oldest, commands);
+        if (withoutRoom is not null)
+            RefuseForResults(withoutRoom, commands);
+    }
+
+    private void RefuseForResults(HashSet<NodeRequest> refused, List<NodeRequest> released)
+    {
+        released.RemoveAll(refused.Contains);
+        foreach (NodeRequest command in refused)
+            Shed(command, NoRoomForResult);
     }
 
     private void Release(int from, int count, List<NodeRequest> commands)
@@ -221,6 +248,9 @@ internal sealed class CommandQueue(
     private void Refuse(NodeRequest command)
     {
         NoteFull();
-        completions.Shed(command, Cause, node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
+        Shed(command, Cause);
     }
+
+    private void Shed(NodeRequest command, string why) =>
+        completions.Shed(command, why, node.Options.Raft.CheckQuorum ? ReplyCodes.LeaderBusy : null);
 }

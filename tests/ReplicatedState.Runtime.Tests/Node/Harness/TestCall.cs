@@ -34,6 +34,10 @@ internal sealed class TestCall : NodeRequest
 
     internal override bool IsAbandoned => IsCancelled;
 
+    public bool IsConnectionFull { get; set; }
+
+    internal override bool HasRoomForLargeResult => !IsConnectionFull;
+
     public bool HasGateway { get; init; }
 
     internal override bool IsThroughGateway => HasGateway;
