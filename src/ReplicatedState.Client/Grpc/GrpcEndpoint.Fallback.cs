@@ -62,9 +62,10 @@ public sealed partial class GrpcEndpoint
             using var probing = CancellationTokenSource.CreateLinkedTokenSource(ended, timeout.Token);
             return await stream.ProbeUpgradeAsync(dialler, _security, probing.Token).ConfigureAwait(false);
         }
-        catch (Exception)
+        catch (Exception e)
         {
-            return false; // the present stream works, and its fallback was logged
+            LogNotOpened(_logger, Address, $"the probe of its announced transport failed: {ConnectionFailure.Reason(e)}");
+            return false; // the present stream stays
         }
     }
 }

@@ -3,7 +3,7 @@ namespace ReplicatedState.Client.Sessions;
 /// <summary>Estimates from recent results how many commands a session can have under way. Guarded by the lock of its pool.</summary>
 /// <remarks>
 /// The group keeps a session's results until they are acknowledged. When they reach 1 MiB it refuses further commands, mostly after it has
-/// logged them. A wrong estimate costs only time.
+/// logged them. For those results, a wrong estimate costs only time.
 /// </remarks>
 internal sealed class ResultSizes
 {

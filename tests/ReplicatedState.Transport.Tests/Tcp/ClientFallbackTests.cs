@@ -61,6 +61,7 @@ public sealed class ClientFallbackTests : IAsyncLifetime
     {
         await AdvanceUntilAsync(() => Volatile.Read(ref _blockedDials) >= 3 * DialsPerAttempt, "the client has probed twice");
         Assert.Equal((1, 1), (Logged("is open"), Logged("is reached only over gRPC")));
+        await _host.LoggedAsync("the probe of its announced transport failed");
 
         _tcp = Tcp.Passed;
 
