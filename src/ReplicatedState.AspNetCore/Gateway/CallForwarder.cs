@@ -111,8 +111,13 @@ internal sealed class CallForwarder(ReplicatedNode node, InProcessClient nodes, 
         ResultSizeMax = (uint)call.ReplySizeMax,
         Payload = call.Payload.Memory,
         Withdrawal = withdrawal,
-        Timeout = TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs)),
+        Timeout = TimeLeft(call, graceMs: 0),
+        TimeoutInQueue = TimeLeft(call, call.GraceMs),
+        GraceMs = call.GraceMs,
     };
+
+    private TimeSpan TimeLeft(NodeRequest call, int graceMs) =>
+        TimeSpan.FromMilliseconds(call.DeadlineMs == long.MaxValue ? 0 : Math.Max(1, call.DeadlineMs - clock.MonotonicMs) + graceMs);
 
     private static NodeReply ReplyOf(EndpointReply reply, RequestKind kind) => reply switch
     {

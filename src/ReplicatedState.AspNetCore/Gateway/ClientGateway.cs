@@ -98,7 +98,7 @@ internal sealed class ClientGateway(ReplicatedNode node, NodeConfiguration confi
             (Session, Sequence, AcknowledgedUpTo) = (call.Session, call.Sequence, call.AcknowledgedUpTo);
             (IdempotencyKey, Caller, TraceParent) = (call.IdempotencyKey, call.Caller, call.TraceParent);
             (Consistency, InPages, Cursor, Page) = (call.Consistency, call.InPages, call.Cursor, call.Page);
-            ReplySizeMax = call.ReplySizeMax;
+            (ReplySizeMax, GraceMs) = (call.ReplySizeMax, call.GraceMs);
             return this;
         }
     }

@@ -84,6 +84,7 @@ internal sealed class InProcessCall : NodeRequest
         Cursor = request.Cursor;
         Page = request.Page;
         DeadlineMs = request.Timeout > TimeSpan.Zero ? clock.MonotonicMs + (long)request.Timeout.TotalMilliseconds : long.MaxValue;
+        GraceMs = request.GraceMs;
 
         // A caller that cancels reuses the request's memory while the node may still read the payload.
         PayloadSlab slab = request.Payload.Length <= OwnBytes ? _own : RequestSlabs.Shared.Rent(request.Payload.Length);

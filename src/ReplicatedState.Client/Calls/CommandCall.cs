@@ -18,6 +18,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     /// <summary>How long every group keeps an idempotency key or an unused session, whatever the client's options say.</summary>
     private static readonly TimeSpan GroupTtl = TimeSpan.FromMinutes(10);
 
+    private readonly LateResult _late = new();
     private SessionSlot _slot;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
@@ -33,6 +34,10 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     /// <summary>Whether the session's opening has failed for lack of time. Timers may fire a little early.</summary>
     private bool HasOpeningExpired => Route.Sessions.FailedOpeningTook >= Environment.CallTimeout * 0.9;
+
+    /// <summary>Only the node times the attempts of its own client. With limited retries, that decides when the call ends.</summary>
+    private bool MayOutlastAttempt =>
+        Environment.Options.OwnNode is null || Environment.Options.Resilience is { EnableRetry: true, MaxRetries: null };
 
     protected override PreferredEndpoint Preferred => Route.Leader;
 
@@ -100,7 +105,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
         if (!_key.IsEmpty && !MayHaveExecuted)
             _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         TimeSpan remaining = Remaining;
-        return endpoint.SendAsync(
+        TimeSpan timeout = Environment.AttemptTimeout(remaining);
+        ValueTask<EndpointReply> reply = endpoint.SendAsync(
             new ClientRequest
             {
                 Kind = ClientCallKind.Command,
@@ -114,10 +120,13 @@ internal sealed class CommandCall : PooledCall<CommandCall>
                 Caller = _caller,
                 TraceParent = TraceParent,
                 Payload = Request!.Written,
-                Timeout = Environment.AttemptTimeout(remaining),
+                Timeout = timeout,
                 TimeoutInQueue = remaining,
+                GraceMs = MayOutlastAttempt ? (int)Math.Clamp((remaining - timeout).TotalMilliseconds, 0, int.MaxValue) : 0,
+                Late = _late,
             },
             cancellationToken);
+        return MayHaveExecuted ? _late.FillAsync(reply) : reply;
     }
 
     public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)

@@ -47,10 +47,12 @@ internal sealed partial class CallStream
             if (_isToUnjoinedNode && Refusal.IsResult(reply.Status) && reply.Index != 0)
                 _hasNodeJoined = true;
             PendingReply? pending;
+            LateResult? late;
             bool mayRetire;
             lock (_gate)
             {
                 pending = Remove(fields.Id);
+                late = pending is null && _timedOut.Remove(fields.Id, out (LateResult Late, long) command) ? command.Late : null;
                 NoteReply(fields.Id, reply, pending);
                 if (reply.Cursor != 0 && pending is { Kind: ClientCallKind.Query or ClientCallKind.Page })
                     NoteResult(reply.Cursor, pending.Kind);
@@ -66,11 +68,19 @@ internal sealed partial class CallStream
             else if (reply is { Status: ReplyStatus.NotLeader, LeaderAddress: { } leader })
                 _isMisdirected |= leader.Equals(Address, StringComparison.OrdinalIgnoreCase);
 
-            if (pending is null)
-                reply.Body.Dispose(); // the caller cancelled the call, or the attempt timed out
-            else
+            if (pending is not null)
                 pending.Settle(reply);
+            else if (late is not null)
+                late.Offer(reply);
+            else
+                reply.Body.Dispose(); // the caller cancelled the call, or the attempt timed out
         }
+    }
+
+    void IMessageReceiver.OnPartOfMessage()
+    {
+        lock (_gate)
+            RestartSilence();
     }
 
     private void NoteMembers(string addresses, bool isConfirmed)

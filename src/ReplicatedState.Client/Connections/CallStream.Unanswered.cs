@@ -23,6 +23,9 @@ internal sealed partial class CallStream
 
     private readonly List<ulong> _overdue = [];
 
+    /// <summary>The attempts of commands that have timed out without a reply, and when their calls end.</summary>
+    private readonly Dictionary<ulong, (LateResult Late, long Until)> _timedOut = [];
+
     /// <summary>The machines whose calls were given up during the silence. Calls with short deadlines then add up to a long one.</summary>
     private readonly HashSet<string?> _missingReplies = [];
 
@@ -175,6 +178,16 @@ internal sealed partial class CallStream
             _pending.Values.Where(counts).Select(static pending => pending.Machine);
     }
 
+    /// <summary>A machine that hangs never answers them.</summary>
+    private void ForgetEndedCommands(long now)
+    {
+        foreach ((ulong id, (_, long until)) in _timedOut)
+        {
+            if (until <= now)
+                _timedOut.Remove(id);
+        }
+    }
+
     private long After(TimeSpan time) => _time.GetTimestamp() + TicksOf(time);
 
     private long TicksOf(TimeSpan time) => (long)Math.Min(time.TotalSeconds * _time.TimestampFrequency, long.MaxValue / 2);
@@ -203,10 +216,13 @@ internal sealed partial class CallStream
                 PendingReply pending = Remove(id)!;
                 NoteAbandoned(pending);
                 _hasHeldUpCall = true;
+                if (pending.Late is { } late && WasSent(pending))
+                    _timedOut[id] = (late, pending.Renewal.Until);
                 pending.Settle(WasSent(pending) ? EndpointReply.Lost(Overdue) : EndpointReply.NotSent(Overdue));
             }
 
             _overdue.Clear();
+            ForgetEndedCommands(now);
             _firstServed = ulong.MaxValue;
             if ((AwaitsReply || _missingReplies.Count > 0) && now >= _silentAt)
                 (silence, _silentAt) = (DescribeSilence(), After(SilenceRepeat));

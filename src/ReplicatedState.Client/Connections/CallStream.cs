@@ -235,6 +235,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
             foreach ((_, PendingReply pending) in _pending)
                 pending.Settle(WasSent(pending) ? sent : unsent);
             _pending.Clear();
+            _timedOut.Clear();
             _watches = 0;
             _outgoing.Clear();
             _sweep.Dispose();
@@ -264,6 +265,7 @@ internal sealed partial class CallStream : IMessageReceiver, IDisposable
         pending.Machine = request.Machine;
         pending.MayBeSlow = request.MayBeSlow;
         pending.InPages = request.InPages;
+        pending.Late = request.Late;
         SetDeadline(pending, request);
         reply = pending.Task;
         Add(pending);

@@ -59,6 +59,12 @@ public readonly struct ClientRequest
     /// <summary>How long the attempt may last while results of earlier calls keep arriving; zero for only <see cref="Timeout"/>.</summary>
     internal TimeSpan TimeoutInQueue { get; init; }
 
+    /// <summary>Commands: for how long after <see cref="Timeout"/> the leader still answers one that is in its log.</summary>
+    internal int GraceMs { get; init; }
+
+    /// <summary>Commands: takes a result that arrives after the attempt has timed out, within <see cref="TimeoutInQueue"/>.</summary>
+    internal LateResult? Late { get; init; }
+
     /// <summary>Queries: whether an earlier attempt was lost after a silence, which the query itself may have caused.</summary>
     internal bool MayBeSlow { get; init; }
 

@@ -52,6 +52,9 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
     /// <summary>For the endpoint: by how much <see cref="Deadline"/> is renewed, and up to when.</summary>
     internal (long By, long Until) Renewal { get; set; }
 
+    /// <inheritdoc cref="ClientRequest.Late"/>
+    internal LateResult? Late { get; set; }
+
     /// <summary>Takes an unsettled object from the pool. It returns to the pool by itself after it was settled and awaited.</summary>
     public static PendingReply Rent() => ObjectPool<PendingReply>.Take() ?? new PendingReply();
 
@@ -166,6 +169,7 @@ public sealed class PendingReply : IValueTaskSource<EndpointReply>, IThreadPoolW
         _watched = false;
         _isSettled = false;
         Owner = null;
+        Late = null;
         Deadline = long.MaxValue;
         ObjectPool<PendingReply>.Return(this, PooledMax);
     }

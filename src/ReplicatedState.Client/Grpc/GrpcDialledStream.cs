@@ -53,6 +53,7 @@ internal sealed class GrpcDialledStream(
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> ReadAsync(IMessageReceiver receiver, CancellationToken cancellation)
     {
+        longMessages.Receiver = receiver;
         if (!await call.ResponseStream.MoveNext(cancellation).ConfigureAwait(false))
             return false;
         using WireMessage message = call.ResponseStream.Current;

@@ -10,6 +10,9 @@ internal sealed class LongMessageHandler(HttpMessageHandler connection, int rece
 {
     private LongMessageReader? _reader;
 
+    /// <summary>Is told of the parts of long messages.</summary>
+    public IMessageReceiver? Receiver { get; set; }
+
     /// <inheritdoc cref="LongMessageReader.Take"/>
     public WireMessage? Take() => _reader?.Take();
 
@@ -17,7 +20,8 @@ internal sealed class LongMessageHandler(HttpMessageHandler connection, int rece
     {
         HttpResponseMessage response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
         HttpContent original = response.Content;
-        _reader = new LongMessageReader(await original.ReadAsStreamAsync(CancellationToken.None).ConfigureAwait(false), receivedBytesMax);
+        Stream body = await original.ReadAsStreamAsync(CancellationToken.None).ConfigureAwait(false);
+        _reader = new LongMessageReader(body, receivedBytesMax, () => Receiver?.OnPartOfMessage());
         response.Content = new StreamContent(_reader);
         foreach ((string name, HeaderStringValues values) in original.Headers.NonValidated)
             response.Content.Headers.TryAddWithoutValidation(name, values);

@@ -9,7 +9,7 @@ namespace ReplicatedState.Client.Grpc;
 /// Grpc.Net.Client 2.85 returns its first buffer to the shared pool before it rents a longer one, and again if that fails for lack of
 /// memory. Two users of the pool then overwrite each other's bytes, which can change a command. Reading here also saves a copy.
 /// </remarks>
-internal sealed class LongMessageReader(Stream body, int receivedBytesMax) : Stream
+internal sealed class LongMessageReader(Stream body, int receivedBytesMax, Action? onPart = null) : Stream
 {
     /// <summary>The size of the library's first buffer.</summary>
     public const int ShortBytesMax = 4096;
@@ -74,7 +74,14 @@ internal sealed class LongMessageReader(Stream body, int receivedBytesMax) : Str
         {
             var message = WireMessage.Rent((int)_messageLeft);
             message.Append((int)_messageLeft);
-            await body.ReadExactlyAsync(message.WithRoomBefore(0), cancellation).ConfigureAwait(false);
+            for (Memory<byte> rest = message.WithRoomBefore(0); !rest.IsEmpty; rest = rest[read..])
+            {
+                onPart?.Invoke();
+                read = await body.ReadAsync(rest, cancellation).ConfigureAwait(false);
+                if (read == 0)
+                    throw new EndOfStreamException();
+            }
+
             (_long, _messageLeft) = (message, 0);
             Array.Clear(_prefix);
         }

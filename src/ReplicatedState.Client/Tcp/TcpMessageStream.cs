@@ -111,6 +111,8 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
                 Volatile.Write(ref _hasReceived, true);
             if (kind == expected && !toEnd)
                 return true;
+            if (kind is null && length > 0)
+                receiver?.OnPartOfMessage();
             if (kind is null && length > ClientProtocol.BatchSizeTarget && receiver is IPacedReceiver paced)
                 await paced.WaitForTurnAsync(length, cancellation).ConfigureAwait(false);
         }

@@ -30,7 +30,8 @@ internal static class ClientRequestCodec
         + ProtoWriter.SizeOfHighField(request.Page)
         + ProtoWriter.SizeOfHighField(request.Caller)
         + ProtoWriter.SizeOfHighField(request.TraceParent)
-        + ProtoWriter.SizeOfHighField(request.ResultSizeMax);
+        + ProtoWriter.SizeOfHighField(request.ResultSizeMax)
+        + ProtoWriter.SizeOfHighField((uint)request.GraceMs);
 
     /// <summary>Writes the message. Takes exactly the bytes that <see cref="Measure"/> returns.</summary>
     public static void Write(ref ProtoWriter writer, ulong id, in ClientRequest request)
@@ -55,6 +56,7 @@ internal static class ClientRequestCodec
         writer.Field(18, request.Caller);
         writer.Field(19, request.TraceParent);
         writer.Field(20, request.ResultSizeMax);
+        writer.Field(21, (uint)request.GraceMs);
     }
 
     private static ulong TimeoutMs(TimeSpan timeout) =>

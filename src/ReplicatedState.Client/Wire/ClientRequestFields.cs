@@ -26,6 +26,7 @@ internal ref struct ClientRequestFields
     public ReadOnlySpan<byte> Caller;
     public ReadOnlySpan<byte> TraceParent;
     public ulong ResultSizeMax;
+    public ulong GraceMs;
 
     /// <summary>Parses a message. If a field occurs twice, the last one counts. Unknown fields are skipped.</summary>
     /// <exception cref="InvalidDataException">The bytes are no valid message.</exception>
@@ -97,6 +98,9 @@ internal ref struct ClientRequestFields
                     break;
                 case 20:
                     fields.ResultSizeMax = reader.Number();
+                    break;
+                case 21:
+                    fields.GraceMs = reader.Number();
                     break;
                 default:
                     reader.Skip();

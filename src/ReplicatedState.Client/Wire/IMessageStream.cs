@@ -65,6 +65,11 @@ internal interface IMessageReceiver
 {
     /// <summary>Handles a message. Its memory is valid only during the call.</summary>
     void OnMessage(in ReadOnlySequence<byte> message);
+
+    /// <summary>More bytes of a long message have arrived. On a slow link, they are the only sign that the other end answers.</summary>
+    void OnPartOfMessage()
+    {
+    }
 }
 
 /// <summary>A receiver that decides when a message above <see cref="ClientProtocol.BatchSizeTarget"/> is read.</summary>

@@ -99,7 +99,7 @@ internal readonly ref struct ReplicatedReply(ReplyStatus status, ReadOnlySpan<by
                 message = "The session has too many sequences, or too many bytes of replies, above what its client acknowledged.";
                 break;
             case ReplyStatus.ReplyUnavailable:
-                message = "The command was executed exactly once, but its reply was too large to be kept. "
+                message = "The command was executed exactly once, by an earlier attempt, and its reply was too large to be kept. "
                     + "That reply may have been a rejection or a failure.";
                 break;
             case ReplyStatus.Overloaded:

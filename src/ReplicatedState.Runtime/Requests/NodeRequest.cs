@@ -77,6 +77,9 @@ public abstract class NodeRequest
     /// </summary>
     public long DeadlineMs { get; set; } = long.MaxValue;
 
+    /// <summary>Commands: for how long after <see cref="DeadlineMs"/> the caller takes the result of one that is in the log.</summary>
+    internal int GraceMs { get; set; }
+
     /// <summary>
     /// Receives the answer. Called exactly once, on a thread of the node; must not block. The reply's memory is valid only during the call.
     /// </summary>

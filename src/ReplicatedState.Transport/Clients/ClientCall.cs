@@ -58,6 +58,7 @@ internal abstract class ClientCall : NodeRequest
     protected void Fill(in ClientRequestFields fields, PayloadSlab slab, int offset)
     {
         (_timeoutMs, _resultSizeMax) = (fields.TimeoutMs, fields.ResultSizeMax);
+        GraceMs = (int)Math.Min(fields.GraceMs, int.MaxValue);
         _mistakeStatus = RequestReader.Fill(this, fields, slab, offset, out _mistake);
     }
 

@@ -136,6 +136,23 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(1, _silences);
     }
 
+    /// <summary>After a change of leader, the client would close the stream, with the executed commands' results on it.</summary>
+    [Fact]
+    public void A_node_is_not_silent_while_parts_of_a_long_reply_arrive()
+    {
+        Open();
+        _ = Send(ClientCallKind.Command, timeoutMs: 10_000);
+        for (int part = 0; part < 5; part++)
+        {
+            Pass(900);
+            ((IMessageReceiver)_stream).OnPartOfMessage();
+        }
+
+        Assert.Equal(0, _silences);
+        Pass(1_100);
+        Assert.Equal(1, _silences);
+    }
+
     [Fact]
     public async Task A_node_is_found_silent_after_a_watch_was_cancelled()
     {

@@ -48,6 +48,7 @@ public sealed class ProtoTests
             Cursor = ulong.MaxValue - 1,
             Page = uint.MaxValue,
             ResultSizeMax = 1024,
+            GraceMs = 20_000,
             Timeout = TimeSpan.FromMilliseconds(1.5),
         };
         byte[] bytes = new byte[ClientRequestCodec.Measure(77, request)];
@@ -64,7 +65,7 @@ public sealed class ProtoTests
             ((ulong)uint.MaxValue, 2UL, ulong.MaxValue, 0UL),
             (read.SessionGroup, read.SessionEpoch, read.SessionIndex, read.MaxStalenessMs));
         Assert.Equal((1UL, ulong.MaxValue - 1, (ulong)uint.MaxValue), (read.InPages, read.Cursor, read.Page));
-        Assert.Equal(1024UL, read.ResultSizeMax);
+        Assert.Equal((1024UL, 20_000UL), (read.ResultSizeMax, read.GraceMs));
         Assert.Equal("bänk"u8, read.Machine);
         Assert.Equal([1, 2], read.IdempotencyKey.ToArray());
         Assert.Equal(1000, read.PayloadLength);

@@ -76,6 +76,30 @@ public sealed class RetriedCommandTests
         Assert.Equal([2L, 1L], later.Select(call => call.Number));
     }
 
+    [Theory]
+    [InlineData(1000, ReplyStatus.Ok)]
+    [InlineData(200, ReplyStatus.OutcomeUnknown)]
+    public void A_command_in_the_log_is_answered_until_its_grace_ends(int graceMs, ReplyStatus status)
+    {
+        TestCall call = Send(1, inSession: true, timeoutMs: 50, graceMs);
+        _cluster.RunFor(500);
+        Finish();
+
+        Assert.Equal(status, call.Status);
+    }
+
+    [Fact]
+    public void A_retry_with_a_key_takes_the_place_of_an_attempt_in_its_grace()
+    {
+        TestCall first = Send(1, inSession: false, timeoutMs: 50, graceMs: 10_000);
+        _cluster.RunFor(100);
+        TestCall second = Send(1, inSession: false);
+        Finish();
+
+        Assert.Equal((ReplyStatus.OutcomeUnknown, 1L), (first.Status, second.Number));
+        Assert.Equal(second.Index, _cluster.Leader.Group()!.LastIndex);
+    }
+
     [Fact]
     public void A_waiting_command_is_held_only_by_its_entry()
     {
@@ -85,13 +109,14 @@ public sealed class RetriedCommandTests
         Assert.Equal((false, 0), (call.IsComplete, call.Payload.Length));
     }
 
-    private TestCall Send(int number, bool inSession, int timeoutMs = 10_000)
+    private TestCall Send(int number, bool inSession, int timeoutMs = 10_000, int graceMs = 0)
     {
         var call = new TestCall
         {
             Kind = RequestKind.Command,
             Payload = Payload.Of(Tally.Add("a", 1)),
             DeadlineMs = _cluster.Clock.MonotonicMs + timeoutMs,
+            GraceMs = graceMs,
             Session = inSession ? _session : 0,
             Sequence = inSession ? (ulong)number : 0,
             IdempotencyKey = inSession ? [] : BitConverter.GetBytes(number),

@@ -64,11 +64,11 @@ internal sealed class ProposalWaiters(Completions completions)
         ref Waiter waiter = ref At((int)(place - _removed));
 
         // A session's client has given up the earlier attempt, but two callers may wait with the same key.
-        if (waiter.Term != term || (waiter.Request is not null && identity.Session == 0))
+        if (waiter.Term != term || (!waiter.IsOverdue && identity.Session == 0))
             return false;
         if (waiter.Request is { } earlier)
             completions.OutcomeUnknown(earlier, "A later attempt of the command took the place of this one.");
-        waiter.Request = retry;
+        (waiter.Request, waiter.IsOverdue) = (retry, false);
         return true;
     }
 
@@ -103,7 +103,8 @@ internal sealed class ProposalWaiters(Completions completions)
         }
     }
 
-    /// <summary>Ends the calls whose deadline has passed. Their entries may still be applied.</summary>
+    /// <summary>Ends the calls whose deadline and grace have passed. Their entries may still be applied.</summary>
+    /// <remarks>If an entry is applied while no call waits for it, a result that is too large to be kept is lost.</remarks>
     public void ExpireAt(long nowMs)
     {
         for (int i = 0; i < _count; i++)
@@ -111,11 +112,11 @@ internal sealed class ProposalWaiters(Completions completions)
             ref Waiter waiter = ref At(i);
             if (waiter.Request is not { } request)
                 continue;
-            bool isExpired = request.DeadlineMs <= nowMs;
-            bool isSlow = isExpired || nowMs - (waiter.FirstSeenMs ??= nowMs) >= SlowMs;
+            waiter.IsOverdue = request.DeadlineMs <= nowMs;
+            bool isSlow = waiter.IsOverdue || nowMs - (waiter.FirstSeenMs ??= nowMs) >= SlowMs;
             if (isSlow && waiter.Identity is null && CallIdentity.Of(request) is { } identity)
                 waiter.Identity = _slowPlaces.TryAdd(identity, _removed + i) ? identity : null;
-            if (!isExpired)
+            if (!waiter.IsOverdue || (nowMs - request.DeadlineMs < request.GraceMs && !request.IsAbandoned))
                 continue;
             waiter.Request = null;
             completions.OutcomeUnknown(request, "The deadline passed while the command was being replicated.");
@@ -172,6 +173,7 @@ internal sealed class ProposalWaiters(Completions completions)
         public readonly ulong Index = index;
         public readonly ulong Term = term;
         public NodeRequest? Request = request;
+        public bool IsOverdue;
         public long? FirstSeenMs;
         public CallIdentity? Identity;
     }
