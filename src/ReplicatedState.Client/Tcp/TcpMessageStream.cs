@@ -30,6 +30,9 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// <summary>The largest message that this end accepts, in bytes.</summary>
     public int ReceivedBytesMax { get; set; }
 
+    /// <summary>Called by the read for each ping and pong.</summary>
+    public Action? OnSignal { get; set; }
+
     /// <summary>The socket below the pipes, if there is one.</summary>
     protected virtual Socket? Socket => null;
 
@@ -109,6 +112,8 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
             TcpFrameKind? kind = Handle(read, expected, receiver, out int length);
             if (kind is null or TcpFrameKind.Message)
                 Volatile.Write(ref _hasReceived, true);
+            if (kind is TcpFrameKind.Ping or TcpFrameKind.Pong)
+                OnSignal?.Invoke();
             if (kind == expected && !toEnd)
                 return true;
             if (kind is null && length > 0)

@@ -89,13 +89,20 @@ internal sealed class TcpServer(NodeTransport transport, IRequestSink sink, IClo
             // A client closes first. Closing here with an unread ping would reset the connection, and drop the replies on their way.
             bool isClient = stream.Headers.GetValue(TcpProtocol.PathHeader) == ClientProtocol.Call.Path;
             if (isClient && end.StatusCode == StatusCode.OK)
-                ending.CancelAfter(transport.Settings.Timeout);
+                CloseAfterSilence(stream, ending);
             else
                 await ending.CancelAsync().ConfigureAwait(false);
             await stream.Lingering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (isClient && transport.Stopping.IsCancellationRequested)
                 await DiscardUntilClosedAsync(connection.Transport.Input).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    /// <summary>A client sends a pong every second while it receives the last replies, which may take long.</summary>
+    private void CloseAfterSilence(TcpAcceptedStream stream, CancellationTokenSource ending)
+    {
+        stream.OnSignal = () => ending.CancelAfter(transport.Settings.Timeout);
+        stream.OnSignal();
     }
 
     private async Task DiscardUntilClosedAsync(PipeReader input)

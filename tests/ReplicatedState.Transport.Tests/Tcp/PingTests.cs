@@ -280,6 +280,30 @@ public sealed class PingTests
     }
 
     [Fact]
+    public async Task A_client_that_shows_that_it_reads_gets_its_last_reply_after_the_timeout()
+    {
+        await using NodeHost host = await NodeHost.StartAsync(
+            new ScriptedNode(static (_, request) => ScriptedNode.Answer(request, body: new byte[12_000])),
+            static options => options.Timeout = TimeSpan.FromSeconds(3),
+            isTcp: true);
+        using var client = new TcpClient { ReceiveBufferSize = 2048 };
+        await client.ConnectAsync("127.0.0.1", host.Port);
+        NetworkStream stream = client.GetStream();
+        await stream.WriteAsync(LastCall());
+
+        for (int pongs = 0; pongs < 40; pongs++)
+        {
+            await Task.Delay(100);
+            await stream.WriteAsync(Encode(TcpFrameKind.Pong, []));
+        }
+
+        // The node closes the connection once the client is silent.
+        using var received = new MemoryStream();
+        await stream.CopyToAsync(received).WaitAsync(Wait.Limit);
+        Assert.InRange(received.Length, 12_000, 13_000);
+    }
+
+    [Fact]
     public async Task A_ping_to_a_stopping_node_does_not_cost_a_slow_client_its_last_reply()
     {
         var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
