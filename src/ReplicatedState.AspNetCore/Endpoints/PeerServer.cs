@@ -182,6 +182,9 @@ internal sealed class PeerServer(
             endpoints.ForEach(endpoint => endpoint.Use(tcp.Before));
         }
 
+        if (section.KeepAlive)
+            endpoints.ForEach(endpoint => endpoint.Use(new SendTimeout(http2.KeepAlivePingDelay + http2.KeepAlivePingTimeout).Before));
+
         // TLS is below HTTP here, so requests name the scheme of unencrypted HTTP.
         kestrel.AllowAlternateSchemes = true;
     }

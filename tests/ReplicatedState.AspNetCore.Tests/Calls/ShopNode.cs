@@ -16,7 +16,7 @@ internal sealed class ShopNode : IAsyncDisposable
     private readonly int _httpPort = Ports.Take();
     private WebApplication? _app;
 
-    public int PeerPort { get; } = Ports.Take();
+    public int PeerPort { get; private init; }
 
     public IServiceProvider Services => _app!.Services;
 
@@ -24,9 +24,12 @@ internal sealed class ShopNode : IAsyncDisposable
         StartAsync(static builder => builder.AddStateMachine<Shop>(), static app => app.MapReplicatedStateCalls());
 
     public static async Task<ShopNode> StartAsync(
-        Action<ReplicatedStateBuilder> machines, Action<WebApplication> map, Action<WebApplicationBuilder>? configure = null)
+        Action<ReplicatedStateBuilder> machines,
+        Action<WebApplication> map,
+        Action<WebApplicationBuilder>? configure = null,
+        int? peerPort = null)
     {
-        var node = new ShopNode();
+        var node = new ShopNode { PeerPort = peerPort ?? Ports.Take() };
         await node.RunAsync(machines, map, configure);
         return node;
     }
