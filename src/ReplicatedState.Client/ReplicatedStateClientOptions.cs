@@ -105,6 +105,9 @@ public sealed class ReplicatedStateClientOptions
     /// <summary>Returns the addresses of a name; tests replace it.</summary>
     internal Func<string, CancellationToken, Task<IPAddress[]>> Resolve { get; set; } = Dns.GetHostAddressesAsync;
 
+    /// <summary>A node's own client shares that of the lanes, which has the address of a leader that the client never dialled.</summary>
+    internal HostLookup Lookup { get => field ??= new HostLookup(Resolve, TimeProvider); set; }
+
     /// <summary>Whether <see cref="Connect"/> adds TLS with a node's certificates.</summary>
     internal bool ConnectsByTls { get; set; }
 
@@ -118,7 +121,7 @@ public sealed class ReplicatedStateClientOptions
     internal ConnectionSettings Connections => new()
     {
         Connect = Connect,
-        Lookup = new HostLookup(Resolve, TimeProvider),
+        Lookup = Lookup,
         Choice = new HostChoice(),
         Tls = Tls,
         ConnectTimeout = ConnectTimeout,

@@ -215,6 +215,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
         LiveOptions live = provider.GetRequiredService<LiveOptions>();
         options.TraceSampleRate = () => live.Current.Observability.Tracing.EffectiveRate;
         options.Connect = security.Connect;
+        options.Lookup = provider.GetRequiredService<GrpcTransport>().Shared.Settings.Connections.Lookup;
         options.ConnectsByTls = configuration.Options.Security.UsesTls;
         options.Security.ConnectionMaxAge = configuration.Options.Security.ConnectionMaxAge;
         options.Security.NodeProof = () => security.CallProof;
