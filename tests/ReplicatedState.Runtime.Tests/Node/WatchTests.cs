@@ -133,6 +133,25 @@ public sealed class WatchTests
         Assert.Equal([old.Next, old], due.Select(static watch => watch.WatchedTo));
     }
 
+    /// <summary>The node stops then, and refuses those that are left. An answered call may already belong to another caller.</summary>
+    [Fact]
+    public void Watches_that_were_answered_before_a_lack_of_memory_are_not_kept()
+    {
+        var replica = new Replica();
+        replica.Apply(EntryKind.NoOp);
+        var old = new EventOffset(replica.CallOnce(Tally.Emit("old"))!.Index, 0);
+        var pending = new PendingWatches(completions: null!);
+        TestCall[] watches = [new() { WatchedTo = old }, new() { WatchedTo = old.Next }, new() { WatchedTo = old }];
+        Array.ForEach(watches, watch => pending.Add(watch, Tally.TextEvent, untilMs: 0));
+        var left = new List<NodeRequest>();
+
+        Assert.Throws<InsufficientMemoryException>(
+            () => pending.AnswerReady(replica.Machine, watch => watch == watches[0] ? 0 : throw new InsufficientMemoryException()));
+
+        pending.TakeDue(nowMs: 0, left);
+        Assert.Equal(watches[1..], left);
+    }
+
     [Fact]
     public void Neither_a_new_watch_nor_an_event_of_another_type_touches_the_waiting_watches()
     {

@@ -209,7 +209,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     /// <inheritdoc/>
     public override void Abandon(string why)
     {
-        while (NextQuery() is { } query)
+        for (; FirstUnanswered() is { } query; _readQuery++)
             completions.Refuse(query, ReplyStatus.NodeStopped, why);
         foreach (NodeRequest query in _postponed)
             completions.Refuse(query, ReplyStatus.NodeStopped, why);
@@ -244,7 +244,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
     private long AnswerQueries()
     {
         long first = clock.MonotonicUs, began = first;
-        while (began - first < QueriesUsMax && NextQuery() is { } query)
+        while (began - first < QueriesUsMax && FirstUnanswered() is { } query)
         {
             bool isInPages = query.InPages; // read first: once answered, the object may belong to another call
             long? ranUntil = null;
@@ -254,6 +254,7 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
                 Hold(query, batch.Confirmed!.Value);
             else
                 _postponed.Enqueue(query);
+            _readQuery++; // not earlier: if the query lacks memory, the stopping node has to end it
             AnsweredCount++;
             long now = clock.MonotonicUs;
             if (!isInPages)
@@ -271,12 +272,12 @@ internal sealed class ApplyBatch(Queries queries, Completions completions, ICloc
         _held.Enqueue(new HeldAnswer(query, read, status, code, message, applied, start, Bodies.Length - start, rest));
     }
 
-    private NodeRequest? NextQuery()
+    private NodeRequest? FirstUnanswered()
     {
         for (; _readBatch < Reads.Count; _readBatch++, _readQuery = 0)
         {
             if (_readQuery < Reads[_readBatch].Queries.Count)
-                return Reads[_readBatch].Queries[_readQuery++];
+                return Reads[_readBatch].Queries[_readQuery];
         }
 
         return null;

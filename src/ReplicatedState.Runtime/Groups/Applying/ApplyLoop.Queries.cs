@@ -16,7 +16,18 @@ internal sealed partial class ApplyLoop
         long until = now + SliceUsMax;
         while (_reads.TakeReady(_machine.Applied) is { } batch)
         {
-            int answered = AnswerUntil(until, batch, ref now, out bool isVoid);
+            int answered = 0;
+            bool isVoid;
+            try
+            {
+                AnswerUntil(until, batch, ref answered, ref now, out isVoid);
+            }
+            catch
+            {
+                _reads.PutBack(batch, answered); // the stopping node ends the others, whose callers may have no timer
+                throw;
+            }
+
             if (isVoid)
             {
                 batch.Queries.RemoveRange(0, answered);
@@ -33,14 +44,11 @@ internal sealed partial class ApplyLoop
         return true;
     }
 
-    /// <summary>
-    /// Answers the batch's queries until the time is up, one needs the worker, or their lease is void. Returns how many were answered.
-    /// </summary>
-    private int AnswerUntil(long until, ReadBatch batch, ref long now, out bool isVoid)
+    /// <summary>Answers and counts the batch's queries until the time is up, one needs the worker, or their lease is void.</summary>
+    private void AnswerUntil(long until, ReadBatch batch, ref int answered, ref long now, out bool isVoid)
     {
         isVoid = false;
-        int answered = 0;
-        while (answered < batch.Queries.Count && now < until)
+        while (answered < batch.Queries.Count && now < until && !isVoid)
         {
             NodeRequest query = batch.Queries[answered];
             if (NeedsWorker(query))
@@ -50,17 +58,14 @@ internal sealed partial class ApplyLoop
                 isVoid = !_queries.TryAnswerByLease(query, batch.Confirmed!.Value, out ranUntil);
             else
                 ranUntil = _queries.Answer(query);
+            if (!isVoid)
+                answered++;
 
             // A query that has outlasted its lease counts most of all.
             (long began, now) = (now, _node.Clock.MonotonicUs);
             CountQueries(1, ranUntil - began, now);
             _slowCalls.OnShard(ranUntil - began);
-            if (isVoid)
-                break;
-            answered++;
         }
-
-        return answered;
     }
 
     private bool NeedsWorker(NodeRequest query) => _group.Id != GroupId.System

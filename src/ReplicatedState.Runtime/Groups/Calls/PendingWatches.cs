@@ -47,17 +47,23 @@ internal sealed class PendingWatches(Completions completions)
                 list.ForgetCheck();
 
             int next = list.Checked;
-            for (long bytes = 0; next < list.Watches.Count && bytes < TurnBytesMax; next++)
+            try
             {
-                NodeRequest call = list.Watches[next].Call;
-                if (IsReady(machine, eventId, call.WatchedTo))
-                    bytes += answer(call);
-                else
-                    list.Watches[list.Checked++] = list.Watches[next];
+                for (long bytes = 0; next < list.Watches.Count && bytes < TurnBytesMax; next++)
+                {
+                    NodeRequest call = list.Watches[next].Call;
+                    if (IsReady(machine, eventId, call.WatchedTo))
+                        bytes += answer(call);
+                    else
+                        list.Watches[list.Checked++] = list.Watches[next];
+                }
+            }
+            finally
+            {
+                Remove(list, list.Checked, next); // if a reply lacks memory, the stopping node must not end the earlier ones twice
             }
 
-            isComplete &= next == list.Watches.Count;
-            Remove(list, list.Checked, next);
+            isComplete &= list.Checked == list.Watches.Count;
             list.CheckedTo = machine.EventsEnd;
         }
 

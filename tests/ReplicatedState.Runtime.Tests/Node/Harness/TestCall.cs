@@ -32,7 +32,17 @@ internal sealed class TestCall : NodeRequest
 
     public bool IsCancelled { get; set; }
 
-    internal override bool IsAbandoned => IsCancelled;
+    /// <summary>Is thrown once, when the node next asks whether the call is cancelled.</summary>
+    public Exception? Failure { get; set; }
+
+    internal override bool IsAbandoned
+    {
+        get
+        {
+            (Exception? failure, Failure) = (Failure, null);
+            return failure is null ? IsCancelled : throw failure;
+        }
+    }
 
     public bool IsConnectionFull { get; set; }
 
