@@ -61,7 +61,7 @@ internal sealed partial class ReplyBudget(long bytesMax, TimeProvider time, ILog
     {
         if (!IsOverdrawn)
             return bytesOfStream < bytesMax / 2 || Interlocked.Read(ref _bytes) < bytesMax;
-        Notify(); // the watch may have ended just before, and refused commands add no reply that would start it
+        Add(0); // the watch may have ended just before, and refused commands add no reply that would start it
         return false;
     }
 
