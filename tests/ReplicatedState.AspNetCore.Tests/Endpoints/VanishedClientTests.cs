@@ -24,7 +24,10 @@ public sealed class VanishedClientTests
         Assert.SkipUnless(OperatingSystem.IsLinux() || transport == "tcp", "Only Linux limits how long sent bytes may wait.");
         int port = Ports.Take();
         await using ShopNode node = await ShopNode.StartAsync(
-            static builder => builder.AddStateMachine<Printer>(), static _ => { }, builder => ServeOneClient(builder, port, transport), port);
+            static builder => builder.AddStateMachine<Printer>(),
+            static _ => { },
+            builder => ServeOneClient(builder, port, transport),
+            port);
         using var proxy = new SilencingProxy(port) { BytesBeforeStall = 50_000 };
         var options = new ReplicatedStateClientOptions { Endpoints = { proxy.Address }, KeepAlive = false };
         await using var vanishing = new ReplicatedStateClient(options);
