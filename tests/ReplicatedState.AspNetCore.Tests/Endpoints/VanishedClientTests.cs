@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using ReplicatedState.AspNetCore.Tests.Calls;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 using ReplicatedState.Transport.Tests.Hosts;
@@ -30,7 +31,7 @@ public sealed class VanishedClientTests
             port);
         using var proxy = new SilencingProxy(port) { BytesBeforeStall = 50_000 };
         var options = new ReplicatedStateClientOptions { Endpoints = { proxy.Address }, KeepAlive = false };
-        await using var vanishing = new ReplicatedStateClient(options);
+        await using var vanishing = new ReplicatedStateClient(options, new OnlyTheProxy(options));
         var stalled = new PrinterClient(vanishing.Machine());
         await stalled.PrintAsync(bytes: 1, milliseconds: 0);
         options.Resilience.EnableRetry = false; // it must not come back
@@ -57,5 +58,14 @@ public sealed class VanishedClientTests
                 return next(connection);
             });
         }));
+    }
+
+    /// <summary>The client learns the node's own address, and would look for a leader there.</summary>
+    private sealed class OnlyTheProxy(ReplicatedStateClientOptions options) : IClientEndpointFactory
+    {
+        private readonly GrpcEndpointFactory _endpoints = new(options);
+        private readonly string _closed = $"127.0.0.1:{Ports.Take()}";
+
+        public IClientEndpoint Create(string address) => _endpoints.Create(options.Endpoints.Contains(address) ? address : _closed);
     }
 }
