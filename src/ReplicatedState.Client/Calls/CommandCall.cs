@@ -35,9 +35,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     /// <summary>Whether the session's opening has failed for lack of time. Timers may fire a little early.</summary>
     private bool HasOpeningExpired => Route.Sessions.FailedOpeningTook >= Environment.CallTimeout * 0.9;
 
-    /// <summary>Only the node times the attempts of its own client. With limited retries, that decides when the call ends.</summary>
-    private bool MayOutlastAttempt =>
-        Environment.Options.OwnNode is null || Environment.Options.Resilience is { EnableRetry: true, MaxRetries: null };
+    /// <summary>With limited retries, an attempt's end can be the call's. A node's own client has no timer to enforce it.</summary>
+    private bool MayOutlastAttempt => Environment.Options.Resilience is { EnableRetry: true, MaxRetries: null };
 
     protected override PreferredEndpoint Preferred => Route.Leader;
 
@@ -100,13 +99,15 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
+        if (MayHaveExecuted && _late.Take() is { } late)
+            return new(late);
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
         if (!_key.IsEmpty && !MayHaveExecuted)
             _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         TimeSpan remaining = Remaining;
         TimeSpan timeout = Environment.AttemptTimeout(remaining);
-        ValueTask<EndpointReply> reply = endpoint.SendAsync(
+        return endpoint.SendAsync(
             new ClientRequest
             {
                 Kind = ClientCallKind.Command,
@@ -126,8 +127,11 @@ internal sealed class CommandCall : PooledCall<CommandCall>
                 Late = _late,
             },
             cancellationToken);
-        return MayHaveExecuted ? _late.FillAsync(reply) : reply;
     }
+
+    /// <summary>A stream delivers an attempt's result before the reply to its retry, which lacks a large one.</summary>
+    public override AttemptOutcome Conclude(in AttemptOutcome last) =>
+        last.Error is not null && _late.Take() is { } late ? Evaluate(late, Target) : last;
 
     public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {

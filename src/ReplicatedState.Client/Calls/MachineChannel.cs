@@ -155,6 +155,7 @@ internal sealed class MachineChannel(
         AttemptOutcome outcome = call.Evaluate(first, endpoint);
         if (outcome.RetryAfter is not null)
             outcome = await environment.Retries.ContinueAsync(call, outcome, token).ConfigureAwait(false);
+        outcome = call.Conclude(outcome);
         return outcome.Error is { } error ? throw error : outcome.Reply.Body;
     }
 }

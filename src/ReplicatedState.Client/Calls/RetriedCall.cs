@@ -156,6 +156,9 @@ internal abstract partial class RetriedCall
     /// </summary>
     public virtual ConsensusException End(ConsensusException refusal) => refusal;
 
+    /// <summary>Returns how the call ends, from the outcome of its last attempt.</summary>
+    public virtual AttemptOutcome Conclude(in AttemptOutcome last) => last;
+
     /// <summary>Acquires what the attempt needs, such as a session. Doesn't send the call itself.</summary>
     public virtual ValueTask PrepareAsync(CancellationToken cancellationToken) => ValueTask.CompletedTask;
 

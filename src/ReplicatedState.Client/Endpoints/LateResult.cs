@@ -15,14 +15,6 @@ internal sealed class LateResult
             reply.Body.Dispose();
     }
 
-    /// <summary>Returns the result in place of a retry's reply that lacks it. Any other reply stays as it is.</summary>
-    public async ValueTask<EndpointReply> FillAsync(ValueTask<EndpointReply> retry)
-    {
-        // The stream delivers the first attempt's result before the reply to the retry.
-        EndpointReply reply = await retry.ConfigureAwait(false);
-        if (reply.Status != ReplyStatus.ReplyUnavailable || Interlocked.Exchange(ref _result, null) is not { } late)
-            return reply;
-        reply.Body.Dispose();
-        return late.Value;
-    }
+    /// <summary>Returns the result with its body, once; null if none has arrived.</summary>
+    public EndpointReply? Take() => Interlocked.Exchange(ref _result, null)?.Value;
 }
