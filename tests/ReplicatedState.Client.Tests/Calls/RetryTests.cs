@@ -16,6 +16,24 @@ public sealed class RetryTests
         Assert.Equal(["done", "done"], [await client.QueryAsync("q"), await client.CommandAsync("c")]);
     }
 
+    [Theory]
+    [InlineData(true, null, 20_000)]
+    [InlineData(true, 3, 0)]
+    [InlineData(false, null, 0)]
+    public async Task The_leader_may_answer_until_the_call_timeout_unless_retries_are_limited(bool retries, int? retriesMax, int graceMs)
+    {
+        var cluster = new ScriptedCluster(static _ => Reply.Ok());
+        await using var client = new TestClient(cluster, options =>
+        {
+            (options.AttemptTimeout, options.CallTimeout) = (TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30));
+            (options.Resilience.EnableRetry, options.Resilience.MaxRetries) = (retries, retriesMax);
+        });
+
+        await client.CommandAsync("c");
+
+        Assert.Equal(graceMs, cluster.Log.Single(static sent => sent.Kind == ClientCallKind.Command).GraceMs);
+    }
+
     [Fact]
     public async Task A_query_that_a_lagging_node_could_not_answer_in_time_goes_to_another()
     {

@@ -74,6 +74,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
             {
                 InPages = request.InPages,
                 MayBeSlow = request.MayBeSlow,
+                GraceMs = request.GraceMs,
                 Cursor = request.Cursor,
                 Page = request.Page,
                 Owner = request.Owner,

@@ -18,6 +18,8 @@ internal sealed record Sent(
 
     public bool MayBeSlow { get; init; }
 
+    public int GraceMs { get; init; }
+
     public ulong Cursor { get; init; }
 
     public uint Page { get; init; }
