@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client.Connections;
 
@@ -29,9 +30,16 @@ internal sealed class PeerServerLoggers(ILoggerFactory loggers) : ILoggerFactory
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            if (IsEnabled(logLevel) && (!isGrpc || logLevel == LogLevel.Critical || IsOwnFailure(eventId, exception)))
+            if (IsEnabled(logLevel) && !IsLostConnection(exception)
+                && (!isGrpc || logLevel == LogLevel.Critical || IsOwnFailure(eventId, exception)))
                 logger.Log(logLevel, eventId, state, exception, formatter);
         }
+
+        /// <summary>Kestrel logs it as critical when the kernel gives a connection up, as after the <see cref="SendTimeout"/>.</summary>
+        private static bool IsLostConnection(Exception? exception) => exception?.GetBaseException() is SocketException
+        {
+            SocketErrorCode: SocketError.TimedOut or SocketError.HostUnreachable or SocketError.NetworkUnreachable,
+        };
 
         /// <summary>
         /// gRPC also logs every broken connection as an error, often an <see cref="InvalidOperationException"/>. But nobody else would
