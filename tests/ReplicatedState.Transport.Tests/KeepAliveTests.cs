@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Client;
+using ReplicatedState.Client.Grpc;
 using ReplicatedState.Runtime.Transport;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -95,6 +97,24 @@ public abstract class KeepAliveTests(bool isTcp) : EveryTransport(isTcp)
 
         using ReplyBuffer reply = await client.Machine().QueryAsync(Call.Of([2]), default, default).AsTask().WaitAsync(Wait.Limit);
         Assert.Equal([2], reply.Bytes.ToArray());
+    }
+
+    /// <summary>The outage makes the client ping, and the answer is behind the reply for longer than the timeout.</summary>
+    [Fact]
+    public async Task A_slow_download_goes_on_after_a_short_outage()
+    {
+        var node = new ScriptedNode(static (node, request) => node.Kept.Enqueue(request));
+        await using NodeHost host = await StartAsync(node);
+        using var proxy = new SilencingProxy(host.Port) { TimePerPart = TimeSpan.FromMilliseconds(150) };
+        var options = new ReplicatedStateClientOptions { ConnectTimeout = Wait.Limit };
+        await using var endpoint = new GrpcEndpoint(proxy.Address, options, NullLogger<GrpcEndpoint>.Instance);
+        Task<EndpointReply> call = endpoint.SendAsync(new ClientRequest { Kind = ClientCallKind.Query }, default).AsTask();
+        await Wait.UntilAsync(() => !node.Kept.IsEmpty, "the node has the call");
+
+        proxy.Outage = Task.Delay(2200);
+        ScriptedNode.Answer(node.Kept.Single(), body: new byte[700_000]);
+
+        Assert.Equal(700_000, (await call).Body.Bytes.Length);
     }
 
     private async Task AssertLanesReopenAsync(Action<SilencingProxy> silence)

@@ -56,11 +56,6 @@ internal static class ConnectionFailure
                 case HttpProtocolException { ErrorCode: NoError } or HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }:
                 case HttpRequestException { InnerException: HttpProtocolException { ErrorCode: NoError } }:
                     return "the node closed the connection";
-                case HttpIOException { HttpRequestError: HttpRequestError.HttpProtocolError } silent
-                    when silent.Message.Contains("ping", StringComparison.Ordinal):
-                case HttpRequestException { HttpRequestError: HttpRequestError.HttpProtocolError } unanswered
-                    when unanswered.Message.Contains("ping", StringComparison.Ordinal):
-                    return "the node didn't answer in time";
                 case HttpRequestException
                 {
                     HttpRequestError: HttpRequestError.HttpProtocolError or HttpRequestError.VersionNegotiationError

@@ -108,9 +108,20 @@ internal sealed class GrpcConnection : IDisposable
         return true;
     }
 
-    /// <summary>The handler refuses less than a second.</summary>
-    private static TimeSpan PingTime(TimeSpan? wanted) =>
-        wanted is { } time ? new TimeSpan(Math.Max(time.Ticks, TimeSpan.TicksPerSecond)) : Timeout.InfiniteTimeSpan;
+    /// <summary>The handler only sends the pings. A <see cref="SilenceWatch"/> decides when the connection is dead.</summary>
+    private static void KeepAlive(SocketsHttpHandler handler, TimeSpan interval, TimeSpan timeout)
+    {
+        // The handler refuses less than a second, and looks whether a ping is due four times in its delay, at most once a second.
+        handler.KeepAlivePingDelay = AtLeastASecond(interval);
+        handler.KeepAlivePingTimeout = TimeSpan.FromDays(2);
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always;
+        TimeSpan silenceMax = handler.KeepAlivePingDelay + AtLeastASecond(interval / 4) + AtLeastASecond(timeout);
+
+        // The pings follow the system's clock, whatever the settings say.
+        handler.PlaintextStreamFilter = (context, _) => new(new SilenceWatch(context.PlaintextStream, silenceMax, TimeProvider.System));
+
+        static TimeSpan AtLeastASecond(TimeSpan time) => new(Math.Max(time.Ticks, TimeSpan.TicksPerSecond));
+    }
 
     private SocketsHttpHandler Open()
     {
@@ -126,19 +137,12 @@ internal sealed class GrpcConnection : IDisposable
             MeterFactory = NoMetrics.Instance,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // an API key may have any letters
             PooledConnectionIdleTimeout = _settings.IdleTimeout,
-            KeepAlivePingDelay = PingTime(_settings.KeepAlive?.Interval),
-            KeepAlivePingTimeout = PingTime(_settings.KeepAlive?.Timeout),
-            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
         };
         handler.ConnectCallback = (context, cancellation) => IsInUse(handler)
             ? _connector.ConnectAsync(context.DnsEndPoint, _settings, isHttp2: true, cancellation)
             : throw new OperationCanceledException("The connection is closed.");
-        if (_settings.KeepAlive is not null)
-        {
-            TimeSpan silenceMax = handler.KeepAlivePingDelay + handler.KeepAlivePingTimeout;
-            handler.PlaintextStreamFilter = (context, _) => new(new GoAwayWatch(context.PlaintextStream, silenceMax, _settings.Time));
-        }
-
+        if (_settings.KeepAlive is var (interval, timeout))
+            KeepAlive(handler, interval, timeout);
         if (_settings.Tls is not null)
             handler.SslOptions = _settings.Tls;
         return handler;

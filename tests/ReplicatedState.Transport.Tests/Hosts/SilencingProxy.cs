@@ -23,6 +23,12 @@ internal sealed class SilencingProxy : IDisposable
     /// <summary>After about so many bytes in one direction, a connection forwards no more there.</summary>
     public long BytesBeforeStall { get; init; } = long.MaxValue;
 
+    /// <summary>How long each 16 KiB take.</summary>
+    public TimeSpan TimePerPart { get; init; }
+
+    /// <summary>Holds up all bytes until the task ends.</summary>
+    public Task Outage { get; set; } = Task.CompletedTask;
+
     /// <summary>Silences the open connections for good. Later ones work.</summary>
     public void Silence() => Interlocked.Increment(ref _silences);
 
@@ -71,6 +77,8 @@ internal sealed class SilencingProxy : IDisposable
             long forwarded = 0;
             while (await from.ReadAsync(buffer, end) is var read and > 0)
             {
+                await Outage;
+                await Task.Delay(TimePerPart * read / buffer.Length, end);
                 if (!IsSilent())
                     await to.WriteAsync(buffer.AsMemory(0, read), end);
                 if ((forwarded += read) >= BytesBeforeStall)

@@ -1,0 +1,44 @@
+using Microsoft.Extensions.Time.Testing;
+using ReplicatedState.Client.Grpc;
+
+namespace ReplicatedState.Transport.Tests;
+
+public sealed class SilenceWatchTests
+{
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(5);
+    private readonly FakeTimeProvider _time = new();
+
+    [Fact]
+    public async Task A_connection_stays_open_while_bytes_arrive_and_is_closed_when_they_stop()
+    {
+        var connection = new MemoryStream(new byte[1000]);
+        await using var watch = new SilenceWatch(connection, SilenceMax, _time);
+        for (int i = 0; i < 5; i++)
+        {
+            await watch.ReadExactlyAsync(new byte[20]);
+            Pass(seconds: 5);
+        }
+
+        Assert.True(connection.CanRead);
+        Pass(seconds: 1);
+        IOException failure = await Assert.ThrowsAsync<IOException>(async () => await watch.ReadExactlyAsync(new byte[1]));
+        Assert.IsType<TimeoutException>(failure.InnerException);
+    }
+
+    [Fact]
+    public async Task A_pause_of_this_process_is_no_silence_of_the_other_end()
+    {
+        var connection = new MemoryStream();
+        await using var watch = new SilenceWatch(connection, SilenceMax, _time);
+
+        _time.Advance(10 * SilenceMax);
+
+        Assert.True(connection.CanRead);
+    }
+
+    private void Pass(int seconds)
+    {
+        for (int second = 0; second < seconds; second++)
+            _time.Advance(TimeSpan.FromSeconds(1));
+    }
+}
