@@ -80,7 +80,7 @@ internal sealed partial class CallStream
     void IMessageReceiver.OnPartOfMessage()
     {
         lock (_gate)
-            RestartSilence();
+            NotePartOfReply();
     }
 
     private void NoteMembers(string addresses, bool isConfirmed)

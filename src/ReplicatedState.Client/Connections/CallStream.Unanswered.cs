@@ -6,6 +6,8 @@ namespace ReplicatedState.Client.Connections;
 internal sealed partial class CallStream
 {
     private const string Overdue = "the node didn't answer in time";
+    private const string Congested = "a large reply was still arriving; on this link, it needs a longer CallTimeout";
+    private static readonly TimeSpan SlowReply = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SweepIntervalMax = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SilenceRepeat = TimeSpan.FromMilliseconds(500);
@@ -37,8 +39,11 @@ internal sealed partial class CallStream
     private int _abandoned;
     private ulong _lastAbandoned;
 
-    /// <summary>The lowest id that has got a result since the last sweep.</summary>
+    /// <summary>The lowest id that has got a result since the last sweep; 0 if a slow reply, which all calls wait for, has grown.</summary>
     private ulong _firstServed = ulong.MaxValue;
+
+    /// <summary>From when the reply that is arriving counts as slow; null between replies.</summary>
+    private long? _slowReplyAt;
 
     /// <summary>Whether a call waits for what the node should do at once. On an open stream, a watch only waits for an event.</summary>
     private bool AwaitsReply => _pending.Count > (IsOpening ? 0 : _watches);
@@ -150,12 +155,22 @@ internal sealed partial class CallStream
 
     private void NoteReply(ulong id, in EndpointReply reply, PendingReply? pending)
     {
+        _slowReplyAt = null;
+
         // The node's transport answers a withdrawal by itself, even if the node hangs. Older releases refuse it.
         if (pending is null && reply is { Status: ReplyStatus.Ok or ReplyStatus.InvalidCommand, Index: 0, Body.Bytes.IsEmpty: true })
             return;
         RestartSilence();
         if (Refusal.IsResult(reply.Status) && pending?.Kind != ClientCallKind.Watch)
             _firstServed = Math.Min(_firstServed, id);
+    }
+
+    /// <summary>Only a slow reply renews the attempts. On a fast link, other machines' replies must not hide one that hangs.</summary>
+    private void NotePartOfReply()
+    {
+        RestartSilence();
+        if (_time.GetTimestamp() >= (_slowReplyAt ??= After(SlowReply)))
+            _firstServed = 0;
     }
 
     /// <summary>Restarts the measurement of the node's silence: it has sent data, or no reply was awaited until now.</summary>
@@ -211,6 +226,7 @@ internal sealed partial class CallStream
                     firstDeadline = Math.Min(firstDeadline, pending.Deadline);
             }
 
+            string why = now >= _slowReplyAt && now < _silentAt ? Congested : Overdue;
             foreach (ulong id in _overdue)
             {
                 PendingReply pending = Remove(id)!;
@@ -218,7 +234,7 @@ internal sealed partial class CallStream
                 _hasHeldUpCall = true;
                 if (pending.Late is { } late && WasSent(pending))
                     _timedOut[id] = (late, pending.Renewal.Until);
-                pending.Settle(WasSent(pending) ? EndpointReply.Lost(Overdue) : EndpointReply.NotSent(Overdue));
+                pending.Settle(WasSent(pending) ? EndpointReply.Lost(why) : EndpointReply.NotSent(why));
             }
 
             _overdue.Clear();

@@ -56,7 +56,7 @@ public readonly struct ClientRequest
     /// </summary>
     public TimeSpan Timeout { get; init; }
 
-    /// <summary>How long the attempt may last while results of earlier calls keep arriving; zero for only <see cref="Timeout"/>.</summary>
+    /// <summary>How long the attempt may last behind earlier results or a slow reply; zero for only <see cref="Timeout"/>.</summary>
     internal TimeSpan TimeoutInQueue { get; init; }
 
     /// <summary>Commands: for how long after <see cref="Timeout"/> the leader still answers one that is in its log.</summary>

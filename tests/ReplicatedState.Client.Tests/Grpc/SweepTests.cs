@@ -8,6 +8,9 @@ namespace ReplicatedState.Client.Tests.Grpc;
 /// <summary>The timer with which a stream notices overdue calls and a silent node.</summary>
 public sealed class SweepTests : IDisposable
 {
+    private static readonly ClientRequest Query =
+        new() { Kind = ClientCallKind.Query, Timeout = TimeSpan.FromSeconds(10), TimeoutInQueue = TimeSpan.FromSeconds(30) };
+
     private readonly CountingTime _time = new();
     private readonly CallStream _stream;
     private int _silences;
@@ -151,6 +154,41 @@ public sealed class SweepTests : IDisposable
         Assert.Equal(0, _silences);
         Pass(1_100);
         Assert.Equal(1, _silences);
+    }
+
+    [Theory]
+    [InlineData(100, 10_100, "didn't answer in time")]
+    [InlineData(60_000, 30_100, "needs a longer CallTimeout")]
+    public async Task An_attempt_lasts_until_the_call_timeout_only_behind_a_slow_reply(int msPerReply, int endsByMs, string reason)
+    {
+        Open();
+        Task<EndpointReply> query = Send(Query);
+
+        for (int passed = 100; passed <= endsByMs; passed += 100)
+        {
+            ((IMessageReceiver)_stream).OnPartOfMessage();
+            if (passed % msPerReply == 0)
+                Answer(id: 99, ReplyStatus.NoLeader);
+            Pass(100);
+        }
+
+        Assert.Contains(reason, (await query.WaitAsync(TimeSpan.FromSeconds(30))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_result_that_takes_longer_than_its_attempt_to_arrive_ends_that_attempt()
+    {
+        Open();
+        Task<EndpointReply> query = Send(Query);
+
+        for (int second = 0; second < 25; second++)
+        {
+            ((IMessageReceiver)_stream).OnPartOfMessage();
+            Pass(1_000);
+        }
+
+        Answer(id: 1, ReplyStatus.Ok);
+        Assert.Equal(Delivery.Answered, (await query).Delivery);
     }
 
     [Fact]
