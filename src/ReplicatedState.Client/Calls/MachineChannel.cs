@@ -136,9 +136,19 @@ internal sealed class MachineChannel(
         using RequestBuffer payload = RequestBuffer.Rent();
         request.Write(payload);
         var call = new WatchCall(environment, route, payload, request, seen);
-        AttemptOutcome outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
-        if (outcome.RetryAfter is not null)
-            outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
+        AttemptOutcome outcome;
+        try
+        {
+            outcome = await call.AttemptAsync(cancellationToken).ConfigureAwait(false);
+            if (outcome.RetryAfter is not null)
+                outcome = await environment.Retries.ContinueAsync(call, outcome, cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!environment.Options.WatchesEnd.IsCancellationRequested)
+        {
+            call.NoteCancelled();
+            throw;
+        }
+
         if (outcome.Error is not { } error)
             return call.PageOf(outcome.Reply);
 

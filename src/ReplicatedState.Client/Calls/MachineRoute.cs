@@ -24,6 +24,7 @@ internal sealed class MachineRoute
         Window = new CallWindow(environment.Options.TimeProvider, static () => CallWindow.Bytes);
         RefusedQueries = new CallWindow(environment.Options.TimeProvider, () => 1 + (CallWindow.Bytes / LargeResultBytes));
         CancelledCommands = new CancelledCalls(environment.Options.TimeProvider);
+        CancelledWatches = new CancelledCalls(environment.Options.TimeProvider);
         _cancelledQueries = [.. Enum.GetValues<ConsistencyLevel>().Select(_ => new CancelledCalls(environment.Options.TimeProvider))];
         Sessions = new SessionPool(OpenSessionAsync, CloseUnusedAsync, environment.Options.TimeProvider);
         Turns = new CallWindow(environment.Options.TimeProvider, () => Sessions.Capacity);
@@ -83,6 +84,9 @@ internal sealed class MachineRoute
 
     /// <summary>The commands that their callers have cancelled.</summary>
     public CancelledCalls CancelledCommands { get; }
+
+    /// <summary>The same for the requests that <see cref="Watched"/> gets.</summary>
+    public CancelledCalls CancelledWatches { get; }
 
     /// <summary>The same for queries. Each level counts alone, because a faulty node may still answer the weaker ones.</summary>
     public CancelledCalls CancelledQueries(ConsistencyLevel level) => _cancelledQueries[(int)level];

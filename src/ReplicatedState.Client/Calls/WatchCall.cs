@@ -7,6 +7,7 @@ internal sealed class WatchCall : RetriedCall
 {
     private readonly MachineRoute _route;
     private readonly RequestBuffer _request;
+    private readonly uint _eventId;
     private readonly bool _isFromNow;
     private readonly int? _movesOfPosition;
 
@@ -22,6 +23,7 @@ internal sealed class WatchCall : RetriedCall
     {
         _route = route;
         _request = request;
+        _eventId = wanted.EventId;
         _isFromNow = wanted.From.IsNow;
         _movesOfPosition = wanted.Moves;
         Seen = seen;
@@ -39,6 +41,9 @@ internal sealed class WatchCall : RetriedCall
     protected override bool IsRead => true;
 
     protected override bool MayPoll => false;
+
+    /// <summary>A request for now gets its reply at once. A node's own client stays with its node.</summary>
+    protected override CancelledCalls? Cancelled => _isFromNow || Environment.Options.OwnNode is not null ? null : _route.CancelledWatches;
 
     /// <summary>Another cluster of the same epoch would accept the position, and skip its own events before it.</summary>
     public override ValueTask PrepareAsync(CancellationToken cancellationToken)
@@ -67,6 +72,9 @@ internal sealed class WatchCall : RetriedCall
         cancellationToken);
 
     protected override AttemptOutcome EvaluateSession(in EndpointReply reply) => AttemptOutcome.Failed(Refusal.ToException(reply));
+
+    /// <summary>There may just have been no event.</summary>
+    protected override void LeaveSlowNode() => _ = new WatchProbe(Environment, _route, _eventId).RunAsync();
 
     private static InvalidConsistencyException VoidPosition() =>
         new("The cluster was restored, recovered by force or replaced during the watch, so its position is void. Begin a new watch.");

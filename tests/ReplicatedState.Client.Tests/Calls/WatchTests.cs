@@ -194,6 +194,29 @@ public sealed class WatchTests
         Assert.Contains($"at the position {new EventPosition(1, 0, 11, 0)}", error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(ReplyStatus.Ok, "a:1")]
+    [InlineData(ReplyStatus.NoLeader, "b:1")]
+    public async Task Watches_that_are_only_cancelled_leave_their_node_if_it_reaches_no_leader(ReplyStatus ofProbe, string next)
+    {
+        const int Polls = 3;
+        int calls = 0;
+        var never = new TaskCompletionSource<EndpointReply>();
+        var cluster = new ScriptedCluster(_ => ++calls == Polls + 1 ? Task.FromResult(Reply.Of(ofProbe)) : never.Task);
+        await using var client = new TestClient(cluster);
+
+        for (int poll = 0; poll <= Polls; poll++)
+        {
+            using var caller = new CancellationTokenSource();
+            Task watch = TakeAsync(client, EventPosition.First, 1, caller.Token);
+            client.Time.Advance(TimeSpan.FromSeconds(2));
+            await caller.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watch);
+        }
+
+        Assert.Equal([.. Enumerable.Repeat("a:1", Polls + 1), next], cluster.Log.Select(sent => sent.Address));
+    }
+
     private static IAsyncEnumerable<MachineEvent<string>> Watch(
         TestClient client, EventPosition from, CancellationToken cancellationToken = default) =>
         EventWatch.WatchAsync(
