@@ -34,7 +34,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// How long the client waits for a node's reply before it retries the call (<c>transport.timeout</c>). The default is 10 s. For
-    /// commands and queries, it begins again when that connection delivers the result of an earlier call.
+    /// commands and queries, it begins again when that connection delivers the result of an earlier call, or part of a slow reply.
     /// </summary>
     public TimeSpan AttemptTimeout { get; set; } = TimeSpan.FromSeconds(10);
 

@@ -23,6 +23,8 @@ public sealed class SilenceWatchTests
         Pass(seconds: 1);
         IOException failure = await Assert.ThrowsAsync<IOException>(async () => await watch.ReadExactlyAsync(new byte[1]));
         Assert.IsType<TimeoutException>(failure.InnerException);
+        failure = await Assert.ThrowsAsync<IOException>(async () => await watch.WriteAsync(new byte[1].AsMemory()));
+        Assert.IsType<TimeoutException>(failure.InnerException);
     }
 
     [Fact]

@@ -28,6 +28,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     private bool _hasTurn;
     private bool _wasQueued;
     private bool _wasBehindOthers;
+    private bool _isResultLate;
 
     /// <summary>At most half the session's lifetime, so that no retry arrives after its session or idempotency key has expired.</summary>
     public override TimeSpan Lifetime => Min(Environment.CallTimeout, new TimeSpan(Environment.Options.SessionTtl.Ticks / 2));
@@ -99,7 +100,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     public override ValueTask<EndpointReply> SendAsync(IClientEndpoint endpoint, CancellationToken cancellationToken)
     {
-        if (MayHaveExecuted && _late.Take() is { } late)
+        if (MayHaveExecuted && TakeLateResult() is { } late)
             return new(late);
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
@@ -131,7 +132,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     /// <summary>A stream delivers an attempt's result before the reply to its retry, which lacks a large one.</summary>
     public override AttemptOutcome Conclude(in AttemptOutcome last) =>
-        last.Error is not null && _late.Take() is { } late ? Evaluate(late, Target) : last;
+        last.Error is not null && TakeLateResult() is { } late ? Evaluate(late, Target) : last;
 
     public override ValueTask WaitAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
@@ -169,9 +170,18 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     {
         base.NoteResult(reply, endpoint);
         _resultBytes = reply.Status == ReplyStatus.ReplyUnavailable ? null : reply.Body.Bytes.Length; // a dropped result wasn't small
+        if (_isResultLate)
+            return; // it came from an earlier attempt's node
         Route.Reader.MoveTo(endpoint);
         Route.LeaderWait.End();
         Route.ReaderWait.End();
+    }
+
+    private EndpointReply? TakeLateResult()
+    {
+        EndpointReply? late = _late.Take();
+        _isResultLate = late is not null;
+        return late;
     }
 
     /// <summary>Waits for half of the remaining time at most. Under a lasting overload, every command would be sent too late.</summary>

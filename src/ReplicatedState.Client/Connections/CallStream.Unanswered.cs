@@ -6,7 +6,7 @@ namespace ReplicatedState.Client.Connections;
 internal sealed partial class CallStream
 {
     private const string Overdue = "the node didn't answer in time";
-    private const string Congested = "a large reply was still arriving; on this link, it needs a longer CallTimeout";
+    private const string Congested = "a large reply was still arriving; on this link, the call needs a longer ";
     private static readonly TimeSpan SlowReply = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan SweepIntervalMax = TimeSpan.FromMinutes(1);
@@ -226,7 +226,7 @@ internal sealed partial class CallStream
                     firstDeadline = Math.Min(firstDeadline, pending.Deadline);
             }
 
-            string why = now >= _slowReplyAt && now < _silentAt ? Congested : Overdue;
+            bool isCongested = now >= _slowReplyAt && now < _silentAt;
             foreach (ulong id in _overdue)
             {
                 PendingReply pending = Remove(id)!;
@@ -234,6 +234,9 @@ internal sealed partial class CallStream
                 _hasHeldUpCall = true;
                 if (pending.Late is { } late && WasSent(pending))
                     _timedOut[id] = (late, pending.Renewal.Until);
+                string why = !isCongested ? Overdue
+                    : pending.Kind is ClientCallKind.Page or ClientCallKind.Watch ? Congested + "AttemptTimeout"
+                    : Congested + "CallTimeout";
                 pending.Settle(WasSent(pending) ? EndpointReply.Lost(why) : EndpointReply.NotSent(why));
             }
 

@@ -48,12 +48,23 @@ internal sealed class SilenceWatch : Stream
         }
         catch (Exception) when (_isSilent)
         {
-            throw new IOException("The connection is silent.", new TimeoutException());
+            throw Silent();
         }
     }
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _connection.WriteAsync(buffer, cancellationToken);
+    /// <summary>HttpClient reports the failure that comes first, which may be that of a blocked write.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        try
+        {
+            await _connection.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception) when (_isSilent)
+        {
+            throw Silent();
+        }
+    }
 
     public override Task FlushAsync(CancellationToken cancellationToken) => _connection.FlushAsync(cancellationToken);
 
@@ -77,6 +88,8 @@ internal sealed class SilenceWatch : Stream
 
         base.Dispose(disposing);
     }
+
+    private static IOException Silent() => new("The connection is silent.", new TimeoutException());
 
     /// <summary>Silence is counted in checks, so a pause of this process doesn't count against the other end.</summary>
     private void Check()
