@@ -215,6 +215,7 @@ public sealed class WatchTests
         }
 
         Assert.Equal([.. Enumerable.Repeat("a:1", Polls + 1), next], cluster.Log.Select(sent => sent.Address));
+        Assert.NotEqual(cluster.Log.First().Payload, cluster.Log.ElementAt(Polls).Payload); // the probe asks for another position
     }
 
     private static IAsyncEnumerable<MachineEvent<string>> Watch(
