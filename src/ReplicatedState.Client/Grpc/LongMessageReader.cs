@@ -9,7 +9,7 @@ namespace ReplicatedState.Client.Grpc;
 /// Grpc.Net.Client 2.85 returns its first buffer to the shared pool before it rents a longer one, and again if that fails for lack of
 /// memory. Two users of the pool then overwrite each other's bytes, which can change a command. Reading here also saves a copy.
 /// </remarks>
-internal sealed class LongMessageReader(Stream body, int receivedBytesMax, Action? onPart = null) : Stream
+internal sealed class LongMessageReader(Stream body, int receivedBytesMax, Action onPart) : Stream
 {
     /// <summary>The size of the library's first buffer.</summary>
     public const int ShortBytesMax = 4096;
@@ -76,7 +76,7 @@ internal sealed class LongMessageReader(Stream body, int receivedBytesMax, Actio
             message.Append((int)_messageLeft);
             for (Memory<byte> rest = message.WithRoomBefore(0); !rest.IsEmpty; rest = rest[read..])
             {
-                onPart?.Invoke();
+                onPart();
                 read = await body.ReadAsync(rest, cancellation).ConfigureAwait(false);
                 if (read == 0)
                     throw new EndOfStreamException();

@@ -15,15 +15,13 @@ internal sealed class SilenceWatch : Stream
 
     private readonly Stream _connection;
     private readonly TimeSpan _silenceMax;
-    private readonly TimeProvider _time;
     private readonly IDisposable _checking;
-    private long _checkedAt;
     private int _checks;
     private volatile bool _isSilent;
 
     public SilenceWatch(Stream connection, TimeSpan silenceMax, TimeProvider time)
     {
-        (_connection, _silenceMax, _time) = (connection, silenceMax, time);
+        (_connection, _silenceMax) = (connection, silenceMax);
         _checking = SharedTimer.Subscribe(time, CheckInterval, Check);
     }
 
@@ -94,10 +92,7 @@ internal sealed class SilenceWatch : Stream
     /// <summary>Silence is counted in checks, so a pause of this process doesn't count against the other end.</summary>
     private void Check()
     {
-        // A starved thread pool collects the timer's callbacks and runs them in a row. They count as one.
-        long now = _time.GetTimestamp();
-        if (_time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < CheckInterval / 2
-            || CheckInterval * (Interlocked.Increment(ref _checks) - 1) < _silenceMax)
+        if (CheckInterval * (Interlocked.Increment(ref _checks) - 1) < _silenceMax)
             return;
         _isSilent = true;
         Dispose();

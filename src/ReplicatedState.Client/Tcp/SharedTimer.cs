@@ -11,6 +11,7 @@ internal sealed class SharedTimer
     private readonly HashSet<Subscription> _subscriptions = [];
     private readonly ITimer _timer;
     private Subscription[]? _listed;
+    private long _tickedAt;
 
     private SharedTimer(TimeProvider time, TimeSpan interval)
     {
@@ -35,6 +36,10 @@ internal sealed class SharedTimer
 
     private void Tick()
     {
+        // A starved thread pool collects the timer's callbacks and runs them in a row. They count as one.
+        long now = _key.Time.GetTimestamp();
+        if (_key.Time.GetElapsedTime(Interlocked.Exchange(ref _tickedAt, now), now) < _key.Interval / 2)
+            return;
         Subscription[] subscriptions;
         lock (Gate)
             subscriptions = _listed ??= [.. _subscriptions];

@@ -17,7 +17,6 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     private readonly SemaphoreSlim _writing = new(1);
     private IDisposable? _keepAlive;
     private Status? _end;
-    private long _checkedAt;
     private int _silentChecks;
     private bool _hasWritten;
     private bool _hasReceived;
@@ -236,10 +235,6 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// </summary>
     private void Check()
     {
-        // A starved thread pool collects the timer's callbacks and runs them in a row. They count as one.
-        long now = settings.Time.GetTimestamp();
-        if (settings.Time.GetElapsedTime(Interlocked.Exchange(ref _checkedAt, now), now) < CheckInterval / 2)
-            return;
         int silentChecks = _isReading ? Interlocked.Increment(ref _silentChecks) - 1 : 0;
         bool hasWritten = Interlocked.Exchange(ref _hasWritten, false);
         bool mayMissPings = Interlocked.Exchange(ref _hasReceived, false) || !_isReading;

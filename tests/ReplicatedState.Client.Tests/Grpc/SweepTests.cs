@@ -176,7 +176,7 @@ public sealed class SweepTests : IDisposable
     }
 
     [Fact]
-    public async Task A_result_that_takes_longer_than_its_attempt_to_arrive_ends_that_attempt()
+    public async Task A_download_that_outlasts_the_attempt_timeout_delivers_its_result()
     {
         Open();
         Task<EndpointReply> query = Send(Query);
