@@ -16,7 +16,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
     private const int UnknownMax = 64;
 
     /// <summary>Smaller results don't count, because a node never drops them.</summary>
-    private const int SmallResultMax = 64 * 1024;
+    private const int LargeResultThreshold = 64 * 1024;
 
     private const ulong None = ulong.MaxValue;
     private readonly Dictionary<uint, Command> _byId = [];
@@ -128,7 +128,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
             return;
         command.Count(elapsedUs);
         command.CountResult(resultBytes);
-        _hadLargeResult |= resultBytes > SmallResultMax;
+        _hadLargeResult |= resultBytes > LargeResultThreshold;
         times.Count(id, status.Value, elapsedUs - timersUs);
     }
 
@@ -180,7 +180,7 @@ internal sealed class CommandCosts(GroupMachineSlot machine, CallCost handOver, 
 
         public int Unapplied { get; set; }
 
-        public int LargeResultBytes => _resultBytes > SmallResultMax ? _resultBytes : 0;
+        public int LargeResultBytes => _resultBytes > LargeResultThreshold ? _resultBytes : 0;
 
         /// <summary>A larger result counts at once, because too low an estimate loses results, and too high a one only some time.</summary>
         public void CountResult(int bytes) => _resultBytes = Math.Max(bytes, _resultBytes - (_resultBytes / ResultFading));
