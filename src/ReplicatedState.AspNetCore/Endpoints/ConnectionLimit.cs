@@ -10,7 +10,8 @@ namespace ReplicatedState.AspNetCore.Endpoints;
 /// <remarks>
 /// Whether a connection belongs to a client or to a member is known only from its first call. When there are too many connections, a
 /// refused client's is closed for a new one, or else an older one without a call. So a member that comes back can connect, however many
-/// idle connections there are. Connections of members don't count towards the limit.
+/// idle connections there are. Connections of members don't count towards the limit. Without credentials, a member's own client can only
+/// claim to be one, so such clients get a few places of their own.
 /// </remarks>
 internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
 {
@@ -20,17 +21,20 @@ internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
     /// <summary>How long a client waits for a connection by default.</summary>
     private static readonly TimeSpan HandshakeTimeMax = TimeSpan.FromSeconds(5);
 
-    private readonly int _clientsMax = max - Math.Max(ConnectionsPerPeer * peers, max / 10);
+    private readonly int _reserved = Math.Max(ConnectionsPerPeer * peers, max / 10);
     private readonly Lock _gate = new();
     private readonly LinkedList<PortConnection> _withoutCall = [];
     private int _clients;
+    private int _ownClients;
+
+    private int ClientsMax => max - _reserved;
 
     private bool IsCrowded
     {
         get
         {
             lock (_gate)
-                return _clients + _withoutCall.Count > _clientsMax;
+                return _clients + _withoutCall.Count > ClientsMax;
         }
     }
 
@@ -47,7 +51,7 @@ internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
         }
         finally
         {
-            TrySetUse(portConnection, ConnectionUse.Closed);
+            SetUse(portConnection, ConnectionUse.Closed);
         }
     };
 
@@ -79,40 +83,60 @@ internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
         return chosen;
     }
 
-    private bool TrySetUse(PortConnection portConnection, ConnectionUse use)
+    private bool TryServeClient(PortConnection portConnection, bool claimsMember)
     {
         lock (_gate)
         {
-            if (portConnection.Use == use || (portConnection.Use == ConnectionUse.Member && use == ConnectionUse.Client))
-                return true;
-            if (portConnection.Use == ConnectionUse.Closed)
-                return false;
-            if (use == ConnectionUse.Client && _clients >= _clientsMax)
+            if (portConnection.Use != ConnectionUse.Unknown)
+                return portConnection.Use != ConnectionUse.Closed;
+            if (claimsMember && _ownClients < _reserved)
             {
-                // Refused clients dial again and again. They are closed first, or they would push out a member during its handshake.
-                portConnection.IsRefused = true;
-                _withoutCall.Remove(portConnection);
-                _withoutCall.AddFirst(portConnection);
-                return false;
+                SetUse(portConnection, ConnectionUse.OwnClient);
+                return true;
             }
 
+            if (_clients < ClientsMax)
+            {
+                SetUse(portConnection, ConnectionUse.Client);
+                return true;
+            }
+
+            // Refused clients dial again and again. They are closed first, or they would push out a member during its handshake.
+            portConnection.IsRefused = true;
+            _withoutCall.Remove(portConnection);
+            _withoutCall.AddFirst(portConnection);
+            return false;
+        }
+    }
+
+    private void SetUse(PortConnection portConnection, ConnectionUse use)
+    {
+        lock (_gate)
+        {
+            if (portConnection.Use == ConnectionUse.Closed)
+                return;
             if (portConnection.Use == ConnectionUse.Unknown)
                 _withoutCall.Remove(portConnection);
-            else if (portConnection.Use == ConnectionUse.Client)
-                _clients--;
-            portConnection.Use = use;
-            if (use == ConnectionUse.Client)
-                _clients++;
-            return true;
+            Count(portConnection.Use, -1);
+            Count(portConnection.Use = use, 1);
         }
+    }
+
+    private void Count(ConnectionUse use, int change)
+    {
+        if (use == ConnectionUse.Client)
+            _clients += change;
+        else if (use == ConnectionUse.OwnClient)
+            _ownClients += change;
     }
 
     private enum ConnectionUse
     {
-        Unknown = 0,
-        Client = 1,
-        Member = 2,
-        Closed = 3,
+        Unknown,
+        Client,
+        OwnClient,
+        Member,
+        Closed,
     }
 
     private sealed class PortConnection(ConnectionLimit limit, ConnectionContext connection, long acceptedAt) : IPeerPortConnection
@@ -127,8 +151,8 @@ internal sealed class ConnectionLimit(int max, int peers, TimeProvider time)
 
         public bool IsCrowded => limit.IsCrowded;
 
-        public bool TryServeClient() => limit.TrySetUse(this, ConnectionUse.Client);
+        public bool TryServeClient(bool claimsMember) => limit.TryServeClient(this, claimsMember);
 
-        public void ServeMember() => limit.TrySetUse(this, ConnectionUse.Member);
+        public void ServeMember() => limit.SetUse(this, ConnectionUse.Member);
     }
 }

@@ -107,9 +107,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
 
     /// <summary>The receiver of a client's calls.</summary>
     public IRequestSink SinkFor(HttpContext request) =>
-        sink is IClientGateway gateway
-            ? gateway.SinkFor(request.Request.Headers.Host, isMember: request.Request.Headers.ContainsKey(ClientProtocol.MemberHeader))
-            : sink;
+        sink is IClientGateway gateway ? gateway.SinkFor(request.Request.Headers.Host, isMember: ClaimsMember(request)) : sink;
 
     /// <summary>The largest result that both the node and the client accept, in bytes.</summary>
     public int ReplySizeMax(HttpContext request) => Math.Min(
@@ -130,7 +128,7 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
         IPeerPortConnection? connection = request.Features.Get<IPeerPortConnection>();
         if (request.Features.Get<ClientIdentity>() is { IsMember: true })
             connection?.ServeMember();
-        if (connection?.TryServeClient() != false)
+        if (connection?.TryServeClient(ClaimsMember(request)) != false)
             return true;
         long nowMs = clock.MonotonicMs;
         long nextMs = Volatile.Read(ref _nextFullLogMs);
@@ -138,6 +136,8 @@ internal sealed partial class ClientAcceptor(NodeTransport transport, IRequestSi
             LogFull(logger, $"{request.Connection.RemoteIpAddress}:{request.Connection.RemotePort}");
         return false;
     }
+
+    private static bool ClaimsMember(HttpContext request) => request.Request.Headers.ContainsKey(ClientProtocol.MemberHeader);
 
     [LoggerMessage(
         70,

@@ -10,7 +10,8 @@ internal interface IPeerPortConnection
     bool IsCrowded { get; }
 
     /// <summary>Reports a client's call. Returns false if clients have too many connections.</summary>
-    bool TryServeClient();
+    /// <param name="claimsMember">Whether the client says that it is a member's own, which anyone can say.</param>
+    bool TryServeClient(bool claimsMember = false);
 
     /// <summary>Reports a member whose greeting was accepted.</summary>
     void ServeMember();

@@ -23,6 +23,29 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public async Task Clients_that_claim_to_be_those_of_members_get_two_more_places_for_each_peer()
+    {
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
+        Visit own = Connect(limit);
+        Assert.True(own.Guest.TryServeClient(claimsMember: true));
+        Assert.Equal(16, Enumerable.Range(0, 100).Count(_ => Connect(limit).Guest.TryServeClient()));
+
+        Assert.Equal(3, Enumerable.Range(0, 100).Count(_ => Connect(limit).Guest.TryServeClient(claimsMember: true)));
+        await own.LeaveAsync();
+
+        Assert.False(Connect(limit).Guest.TryServeClient());
+        Assert.True(Connect(limit).Guest.TryServeClient(claimsMember: true));
+    }
+
+    [Fact]
+    public void Clients_of_members_that_joined_later_use_the_places_of_other_clients()
+    {
+        var limit = new ConnectionLimit(max: 20, peers: 2, _time);
+
+        Assert.Equal(20, Enumerable.Range(0, 100).Count(_ => Connect(limit).Guest.TryServeClient(claimsMember: true)));
+    }
+
+    [Fact]
     public void Members_can_connect_at_the_limit_of_silent_connections()
     {
         var limit = new ConnectionLimit(max: 20, peers: 2, _time);

@@ -261,12 +261,15 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
     public void A_client_with_TLS_options_of_the_framework_renews_its_connections_too() =>
         Assert.Equal(TimeSpan.FromHours(24), new ReplicatedStateClientOptions { Tls = new() }.Connections.MaxAge);
 
-    [Fact]
-    public async Task A_node_with_too_many_clients_says_so_and_still_serves_the_client_of_a_member()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_node_with_too_many_clients_says_so_and_still_serves_the_client_of_a_member(bool hasCertificates)
     {
         await using SecureCluster cluster = await StartAsync(3, (name, consensus) =>
         {
-            Protect(name, consensus);
+            if (hasCertificates)
+                Protect(name, consensus);
             consensus.Transport.MaxConnections = 8;
         });
         string billing = _authority.Issue("billing.pem", ["billing"]);
@@ -281,7 +284,8 @@ public abstract class MutualTlsTests : SecureClusterTest, IDisposable
                 {
                     ReplicatedStateClientOptions options =
                         new() { Endpoints = { cluster.PeerAddress(leader) }, Resilience = { MaxRetries = 0 } };
-                    Present(options.Security, billing);
+                    if (hasCertificates)
+                        Present(options.Security, billing);
                     clients.Add(new ReplicatedStateClient(options));
                     await new LedgerClient(clients[^1].Machine("ledger")).CountAsync(ReadConsistency.Local);
                 }

@@ -14,7 +14,7 @@ internal sealed class CrowdedPort(bool admitsClients) : IPeerPortConnection
         return next(connection);
     });
 
-    public bool TryServeClient() => admitsClients;
+    public bool TryServeClient(bool claimsMember) => admitsClients;
 
     public void ServeMember()
     {
