@@ -46,6 +46,20 @@ public sealed class AdvancedOptionsTests
     }
 
     [Fact]
+    public void Without_read_indexes_every_node_tells_a_watch_where_now_is_without_an_entry()
+    {
+        TestCluster cluster = Formed(3, new AdvancedOptions { ReadIndex = false });
+        Add(cluster, 7);
+        ulong last = cluster.Leader.Inspect().LastIndex;
+
+        TestCall[] calls = [.. cluster.Nodes.Select(node => node.Watch(Tally.TextEvent, EventPosition.Now))];
+        cluster.RunUntil(() => calls.All(call => call.IsComplete));
+
+        Assert.All(calls, call => Assert.Equal((ReplyStatus.Ok, last), (call.Status, call.Index)));
+        Assert.Equal(last, cluster.Leader.Inspect().LastIndex);
+    }
+
+    [Fact]
     public async Task Without_read_indexes_a_follower_still_passes_the_barrier_of_backups_and_migration_trials()
     {
         TestCluster cluster = Formed(3, new AdvancedOptions { ReadIndex = false });

@@ -22,6 +22,13 @@ internal sealed partial class PendingReads
     }
 
     /// <summary>
+    /// An entry wouldn't make the state fresh for later queries of bounded staleness. And it would take a client's watches to the leader,
+    /// which may have dropped their positions.
+    /// </summary>
+    private static bool AvoidsEntry(NodeRequest query) =>
+        query.Consistency.Level == ConsistencyLevel.BoundedStaleness || query.Kind == RequestKind.Watch;
+
+    /// <summary>
     /// Proposes an empty entry for the queries. When it is applied in the same term, the state contains everything that was committed
     /// before they arrived (dissertation 6.4: a read that goes through the log).
     /// </summary>

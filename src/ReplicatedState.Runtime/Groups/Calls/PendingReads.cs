@@ -34,17 +34,13 @@ internal sealed partial class PendingReads(NodeContext node, GroupId group, Comp
     /// <summary>Adds a query that the leader must confirm. The leader is asked at the end of the turn.</summary>
     public void Add(NodeRequest query, ReadMode mode)
     {
-        // An entry confirms only the queries that it was proposed for: it wouldn't make the state fresh for later ones.
-        if (query.IsBoundToReplica || (query.Consistency.Level == ConsistencyLevel.BoundedStaleness && !node.Options.Advanced.ReadIndex))
+        if (query.IsBoundToReplica || (!node.Options.Advanced.ReadIndex && AvoidsEntry(query)))
             Arriving(ref _bound).Add(query);
         else if (mode == ReadMode.Lease)
             Arriving(ref _byLease).Add(query);
         else
             Arriving(ref _byQuorum).Add(query);
     }
-
-    /// <summary>Adds a watch that has found no event. An entry would take it to the leader, which may have dropped its position.</summary>
-    public void AddIdleWatch(NodeRequest watch) => Arriving(ref node.Options.Advanced.ReadIndex ? ref _byQuorum : ref _bound).Add(watch);
 
     /// <summary>Adds a query that waits until this node has applied what its session has seen.</summary>
     public void AddOfSession(NodeRequest query) => Arriving(ref _ofSessions).Add(query);

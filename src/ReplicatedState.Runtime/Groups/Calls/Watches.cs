@@ -84,7 +84,7 @@ internal sealed class Watches(
     {
         pending.TakeDue(nowMs, _taken);
         foreach (NodeRequest call in _taken)
-            reads.AddIdleWatch(call);
+            reads.Add(call, ReadMode.Linearizable);
         _taken.Clear();
     }
 
