@@ -179,7 +179,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     private EndpointReply? TakeLateResult()
     {
-        EndpointReply? late = _late.Take();
+        // The client has moved to another cluster, which may lack the command.
+        EndpointReply? late = _slot.Session is { IsAbandoned: true } ? null : _late.Take();
         _isResultLate = late is not null;
         return late;
     }

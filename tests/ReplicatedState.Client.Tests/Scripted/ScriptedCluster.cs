@@ -78,6 +78,7 @@ internal sealed class ScriptedCluster(Func<Sent, Task<EndpointReply>> script) : 
                 Cursor = request.Cursor,
                 Page = request.Page,
                 Owner = request.Owner,
+                Late = request.Late,
             };
             return new ValueTask<EndpointReply>(cluster.AnswerAsync(sent).WaitAsync(cancellationToken));
         }

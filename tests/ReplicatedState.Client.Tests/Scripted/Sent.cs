@@ -25,4 +25,6 @@ internal sealed record Sent(
     public uint Page { get; init; }
 
     public ClientSession? Owner { get; init; }
+
+    public LateResult? Late { get; init; }
 }

@@ -20,6 +20,23 @@ public sealed class AbandonedSessionTests
     }
 
     [Fact]
+    public async Task A_late_result_from_the_former_cluster_leaves_the_outcome_unknown()
+    {
+        TaskCompletionSource<EndpointReply> attempt = new();
+        var cluster = new ScriptedCluster(_ => attempt.Task);
+        await using var client = new TestClient(cluster);
+        Task command = client.CommandAsync("a");
+        await TestClient.UntilAsync(() => cluster.Commands.Length == 1);
+
+        cluster.Commands[0].Late!.Offer(Reply.Ok());
+        cluster.Move();
+        attempt.SetResult(Reply.Lost());
+        await client.AdvanceUntilEndAsync(command);
+
+        await Assert.ThrowsAsync<CommandOutcomeUnknownException>(() => command);
+    }
+
+    [Fact]
     public async Task A_command_keeps_its_timeout_when_it_needs_a_second_opening()
     {
         TaskCompletionSource<EndpointReply>[] openings = [new(), new()];
