@@ -46,6 +46,7 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>
     /// How long a connection must be silent before the client pings it (<c>transport.keep_alive_interval</c>). The default is 1 s.
+    /// Less than 1 s over gRPC, or 100 ms over TCP, counts as that much.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; set; } = TimeSpan.FromSeconds(1);
 

@@ -68,6 +68,19 @@ internal static class NodeSocket
         throw refusal!;
     }
 
+    /// <summary>A thread pool with a backlog runs timers before reads. The other end isn't silent then.</summary>
+    public static bool HasUnreadBytes(Socket? socket)
+    {
+        try
+        {
+            return socket?.Available > 0;
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        {
+            return false;
+        }
+    }
+
     private static void Discard(Task<Socket> late)
     {
         if (late.Exception is null)

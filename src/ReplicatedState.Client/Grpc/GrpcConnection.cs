@@ -109,7 +109,7 @@ internal sealed class GrpcConnection : IDisposable
     }
 
     /// <summary>The handler only sends the pings. A <see cref="SilenceWatch"/> decides when the connection is dead.</summary>
-    private static void KeepAlive(SocketsHttpHandler handler, TimeSpan interval, TimeSpan timeout)
+    private void KeepAlive(SocketsHttpHandler handler, TimeSpan interval, TimeSpan timeout)
     {
         // The handler refuses less than a second, and looks whether a ping is due four times in its delay, at most once a second.
         handler.KeepAlivePingDelay = AtLeastASecond(interval);
@@ -118,7 +118,8 @@ internal sealed class GrpcConnection : IDisposable
         TimeSpan silenceMax = handler.KeepAlivePingDelay + AtLeastASecond(interval / 4) + AtLeastASecond(timeout);
 
         // The pings follow the system's clock, whatever the settings say.
-        handler.PlaintextStreamFilter = (context, _) => new(new SilenceWatch(context.PlaintextStream, silenceMax, TimeProvider.System));
+        handler.PlaintextStreamFilter = (context, _) =>
+            new(new SilenceWatch(context.PlaintextStream, _connector.Socket, silenceMax, TimeProvider.System));
 
         static TimeSpan AtLeastASecond(TimeSpan time) => new(Math.Max(time.Ticks, TimeSpan.TicksPerSecond));
     }

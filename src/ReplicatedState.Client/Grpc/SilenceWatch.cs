@@ -1,4 +1,6 @@
+using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using ReplicatedState.Client.Connections;
 using ReplicatedState.Client.Tcp;
 
 namespace ReplicatedState.Client.Grpc;
@@ -14,14 +16,15 @@ internal sealed class SilenceWatch : Stream
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Stream _connection;
+    private readonly Socket? _socket;
     private readonly TimeSpan _silenceMax;
     private readonly IDisposable _checking;
     private int _checks;
     private volatile bool _isSilent;
 
-    public SilenceWatch(Stream connection, TimeSpan silenceMax, TimeProvider time)
+    public SilenceWatch(Stream connection, Socket? socket, TimeSpan silenceMax, TimeProvider time)
     {
-        (_connection, _silenceMax) = (connection, silenceMax);
+        (_connection, _socket, _silenceMax) = (connection, socket, silenceMax);
         _checking = SharedTimer.Subscribe(time, CheckInterval, Check);
     }
 
@@ -92,7 +95,7 @@ internal sealed class SilenceWatch : Stream
     /// <summary>Silence is counted in checks, so a pause of this process doesn't count against the other end.</summary>
     private void Check()
     {
-        if (CheckInterval * (Interlocked.Increment(ref _checks) - 1) < _silenceMax)
+        if (CheckInterval * (Interlocked.Increment(ref _checks) - 1) < _silenceMax || NodeSocket.HasUnreadBytes(_socket))
             return;
         _isSilent = true;
         Dispose();

@@ -35,9 +35,12 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
     /// <summary>The socket below the pipes, if there is one.</summary>
     protected virtual Socket? Socket => null;
 
-    /// <summary>At most a second, whatever the settings: the other end may expect signs of life more often than this one.</summary>
-    private TimeSpan CheckInterval =>
-        TimeSpan.FromTicks(Math.Min(TimeSpan.TicksPerSecond, settings.KeepAlive?.Interval.Ticks ?? long.MaxValue));
+    /// <summary>
+    /// At most a second, whatever the settings: the other end may expect signs of life more often than this one. At least a tenth, because
+    /// silence is counted in checks, and timers don't keep much shorter periods.
+    /// </summary>
+    private TimeSpan CheckInterval => TimeSpan.FromTicks(
+        Math.Clamp(settings.KeepAlive?.Interval.Ticks ?? long.MaxValue, TimeSpan.TicksPerSecond / 10, TimeSpan.TicksPerSecond));
 
     /// <summary>Waits for the other end's headers, and starts the pings.</summary>
     public async Task ReadHeadersAsync(CancellationToken cancellation)
@@ -249,7 +252,7 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         if (settings.KeepAlive is not var (interval, timeout))
             return;
         TimeSpan sinceFirstPing = CheckInterval * (checks - Math.Ceiling(interval / CheckInterval));
-        if (sinceFirstPing >= timeout && HasUnreadBytes())
+        if (sinceFirstPing >= timeout && NodeSocket.HasUnreadBytes(Socket))
         {
             Volatile.Write(ref _silentChecks, 0);
             _ = SignalAsync(TcpFrameKind.Ping);
@@ -262,19 +265,6 @@ internal abstract class TcpMessageStream(PipeReader input, PipeWriter output, Co
         else if (sinceFirstPing >= TimeSpan.Zero)
         {
             _ = SignalAsync(TcpFrameKind.Ping, wantsAnswer: true);
-        }
-    }
-
-    /// <summary>A thread pool with a backlog runs timers before reads. The other end isn't silent then.</summary>
-    private bool HasUnreadBytes()
-    {
-        try
-        {
-            return Socket?.Available > 0;
-        }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
-        {
-            return false;
         }
     }
 }

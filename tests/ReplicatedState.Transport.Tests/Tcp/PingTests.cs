@@ -50,9 +50,11 @@ public sealed class PingTests
     }
 
     [Theory]
-    [InlineData(60_000, 10_000, 71)]
-    [InlineData(2500, 1000, 5)]
-    public async Task A_silent_connection_is_closed_after_the_interval_and_the_timeout(int intervalMs, int timeoutMs, int seconds)
+    [InlineData(60_000, 10_000, 71_000)]
+    [InlineData(2500, 1000, 5000)]
+    [InlineData(1, 4000, 4200)]
+    [InlineData(0.1, 4000, 4200)]
+    public async Task A_silent_connection_is_closed_after_the_interval_and_the_timeout(double intervalMs, int timeoutMs, int closedMs)
     {
         var time = new FakeTimeProvider();
         Pipe there = new(Inline), back = new(Inline);
@@ -66,11 +68,11 @@ public sealed class PingTests
         await near.ReadHeadersAsync(default);
         _ = StreamDrain.RunAsync(near, default);
 
-        int passed = 0;
-        for (; !near.IsAborted && passed < 200; passed++)
-            time.Advance(TimeSpan.FromSeconds(1));
+        int passedMs = 0;
+        for (; !near.IsAborted && passedMs < 200_000; passedMs += 100)
+            time.Advance(TimeSpan.FromMilliseconds(100));
 
-        Assert.Equal(seconds, passed);
+        Assert.Equal(closedMs, passedMs);
     }
 
     [Theory]
