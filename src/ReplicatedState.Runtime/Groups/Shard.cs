@@ -126,8 +126,9 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
         if (group.Parts.Incoming.Awaits(first) && !(first == Awaited.Disk && WouldMissNextSync))
             return true;
 
-        // The caller's thread can send a call sooner than the shard's thread wakes.
-        if (isOnlySent && gainsNothingByWaiting && Handoff.Current is null)
+        // The caller's thread can send a call sooner than the shard's thread wakes. But a thread that the application owns may have a small
+        // stack or a low priority, or be interrupted, which would stop the node.
+        if (isOnlySent && gainsNothingByWaiting && Thread.CurrentThread.IsThreadPoolThread)
             TurnHereOrWake();
         else
             Wake();

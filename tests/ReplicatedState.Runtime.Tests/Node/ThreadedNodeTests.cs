@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Consensus;
-using ReplicatedState.Runtime.Groups;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Requests;
@@ -13,7 +12,7 @@ using ReplicatedState.Testing;
 
 namespace ReplicatedState.Runtime.Tests.Node;
 
-public sealed class ThreadedNodeTests
+public sealed partial class ThreadedNodeTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -64,87 +63,6 @@ public sealed class ThreadedNodeTests
     }
 
     [Fact]
-    public async Task A_single_caller_proposes_on_its_own_thread_and_the_node_applies_on_another()
-    {
-        using var scheduler = new ThreadedScheduler(new SystemClock());
-        var clock = new TurnCountingClock();
-        ReplicatedNode node = await StartLeaderAsync(scheduler, clock);
-        long before = TurnCountingClock.TurnsOfThisThread;
-
-        // A shard that is still awake takes the command itself, so not every call has a turn.
-        using var patience = new CancellationTokenSource(Patience);
-        while (TurnCountingClock.TurnsOfThisThread < before + 20)
-        {
-            patience.Token.ThrowIfCancellationRequested();
-            using WaitedCall call = WaitedCall.Command("tally");
-            node.Submit(call);
-            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
-            Assert.NotEqual(Environment.CurrentManagedThreadId, call.AnsweringThread);
-        }
-    }
-
-    [Fact]
-    public async Task A_sole_voter_runs_no_linearizable_query_on_its_callers_thread()
-    {
-        using var scheduler = new ThreadedScheduler(new SystemClock());
-        ReplicatedNode node = await StartLeaderAsync(scheduler);
-
-        for (int i = 0; i < 20 * ApplyPace.ProbationCalls; i++)
-        {
-            using var call = new WaitedCall { Kind = RequestKind.Query, Payload = Payload.Of(Tally.TotalOf("a")) };
-            node.Submit(call);
-            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
-            Assert.NotEqual(Environment.CurrentManagedThreadId, call.AnsweringThread);
-        }
-    }
-
-    [Theory]
-    [InlineData(true, 20)]
-    [InlineData(false, 0)]
-    public async Task Only_a_barrier_that_has_gathered_its_queries_is_confirmed_on_its_callers_thread(bool hasGathered, int turns)
-    {
-        using var scheduler = new ThreadedScheduler(new SystemClock());
-        ReplicatedNode node = await StartLeaderAsync(scheduler, new TurnCountingClock());
-        GroupReplica replica = node.RunningParts.Groups.Find("tally")!;
-        long before = TurnCountingClock.TurnsOfThisThread;
-
-        using var patience = new CancellationTokenSource(Patience);
-        for (int i = 0; i < 200 || TurnCountingClock.TurnsOfThisThread < before + turns; i++)
-        {
-            using var barrier = new WaitedBarrier { HasGathered = hasGathered };
-            node.Confirm(replica, barrier);
-            barrier.Done.Wait(patience.Token);
-        }
-
-        Assert.Equal(hasGathered, TurnCountingClock.TurnsOfThisThread > before);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_turn_on_a_callers_thread_sees_none_of_its_async_locals(bool suppressesFlow)
-    {
-        using var scheduler = new ThreadedScheduler(new SystemClock());
-        var clock = new TurnCountingClock();
-        ReplicatedNode node = await StartLeaderAsync(scheduler, clock);
-        long before = TurnCountingClock.TurnsOfThisThread;
-        clock.User.Value = "alice";
-
-        using var patience = new CancellationTokenSource(Patience);
-        using AsyncFlowControl? flow = suppressesFlow ? ExecutionContext.SuppressFlow() : null;
-        while (TurnCountingClock.TurnsOfThisThread < before + 5)
-        {
-            patience.Token.ThrowIfCancellationRequested();
-            using WaitedCall call = WaitedCall.Command("tally");
-            node.Submit(call);
-            Assert.Equal(ReplyStatus.Ok, call.Wait(Patience));
-        }
-
-        Assert.Null(clock.UserSeenInTurn);
-        Assert.Equal("alice", clock.User.Value);
-    }
-
-    [Fact]
     public async Task A_wake_up_is_never_lost_however_it_races_with_parking()
     {
         using var scheduler = new ThreadedScheduler(new SystemClock());
@@ -188,6 +106,7 @@ public sealed class ThreadedNodeTests
     {
         ReplicatedNode node = NewNode(scheduler, clock);
         node.Start();
+        await Task.Yield(); // the test continues on the thread pool, as an application's request does
         await Until(() => node.Status.Groups.Any(group => group is { Name: "tally", Role: RaftRole.Leader }));
         return node;
     }
@@ -242,47 +161,6 @@ public sealed class ThreadedNodeTests
             frame.Fill(1);
             return Dive(leftKiB - frame[0]);
         }
-    }
-
-    /// <summary>Every turn of a shard begins by reading the wall clock.</summary>
-    private sealed class TurnCountingClock : IClock
-    {
-        private readonly SystemClock _clock = new();
-
-        [field: ThreadStatic]
-        public static long TurnsOfThisThread { get; private set; }
-
-        public AsyncLocal<string> User { get; } = new();
-
-        public string? UserSeenInTurn { get; private set; }
-
-        public long WallMs
-        {
-            get
-            {
-                TurnsOfThisThread++;
-                if (User.Value is { } user)
-                    UserSeenInTurn = user;
-                return _clock.WallMs;
-            }
-        }
-
-        public long MonotonicMs => _clock.MonotonicMs;
-
-        public long MonotonicUs => _clock.MonotonicUs;
-    }
-
-    private sealed class WaitedBarrier : QueryBarrier, IDisposable
-    {
-        public ManualResetEventSlim Done { get; } = new();
-
-        public override void Close()
-        {
-        }
-
-        public override void Complete(in NodeReply reply) => Done.Set();
-
-        public void Dispose() => Done.Dispose();
     }
 
     private sealed class CountingActor : IActor

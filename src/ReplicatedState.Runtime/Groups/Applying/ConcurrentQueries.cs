@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using ReplicatedState.Runtime.Scheduling;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -7,10 +8,14 @@ namespace ReplicatedState.Runtime.Groups;
 /// A query counts itself and then looks for the bar; the holder sets the bar and then looks at the count. Both writes are full fences, so
 /// at least one sees the other. Unlike a <see cref="ReaderWriterLockSlim"/>, queries on different cores write no common memory.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "Queries may outlast their machine, so its event is left to the finalizer.")]
 internal sealed class ConcurrentQueries
 {
     private readonly StripedCounter _running = new(isStriped: true);
-    private readonly object _ended = new();
+
+    /// <summary>Unlike a monitor's pulse, its signal waits for no lock, so an interrupted caller can't lose it.</summary>
+    private readonly AutoResetEvent _ended = new(false);
+
     private bool _isBarred;
 
     /// <summary>Begins a query; <see cref="MachineHold.Busy"/> while they are barred. Any thread.</summary>
@@ -30,10 +35,8 @@ internal sealed class ConcurrentQueries
     public void Exit(ref long cell)
     {
         Interlocked.Decrement(ref cell);
-        if (!Volatile.Read(ref _isBarred))
-            return;
-        lock (_ended)
-            Monitor.Pulse(_ended);
+        if (Volatile.Read(ref _isBarred))
+            _ended.Set();
     }
 
     /// <summary>Bars new queries until <see cref="Admit"/>, and waits for those that run. False if none of them ended in time.</summary>
@@ -42,13 +45,10 @@ internal sealed class ConcurrentQueries
         Interlocked.Exchange(ref _isBarred, true);
         for (SpinWait spin = default; !spin.NextSpinWillYield && _running.Sum() > 0;)
             spin.SpinOnce();
-        lock (_ended)
+        while (_running.Sum() > 0)
         {
-            while (_running.Sum() > 0)
-            {
-                if (!Monitor.Wait(_ended, waitMs))
-                    return false;
-            }
+            if (!_ended.WaitOne(waitMs))
+                return false;
         }
 
         return true;
