@@ -61,7 +61,7 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     public string? Warning() => health.Warning();
 
     public string? LoopStall(NodeStatus status) => status.State == NodeState.Running && status.StalledMs > Options.Timeout.TotalMilliseconds
-        ? $"The Raft loop has stood still for {status.StalledMs} ms (health.timeout). A command may hang."
+        ? $"The Raft loop has stood still for {status.StalledMs} ms (health.timeout). A command, a logger or a listener may hang."
         : null;
 
     public string? DiskStall(NodeStatus status) =>
@@ -75,11 +75,15 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
         Checking?.Invoke();
         NodeStatus status = node.Status;
         string? failure = ReadinessFailure(status);
-        // A start may take long, so failures count only once the node has been ready.
+        bool isStalled = LoopStall(status) is not null;
+
+        // A start may take long, so failures count only once the node has been ready. It may hang before anybody has seen that.
+        if (isStalled && health.HasStarted(status))
+            _wasReady = true;
         if (!_wasReady)
             return;
         HealthHistory before = _history;
-        _history = Options.Enabled ? before.After(failure, LoopStall(status) is not null, Options) : new HealthHistory();
+        _history = Options.Enabled ? before.After(failure, isStalled, Options) : new HealthHistory();
         if (!Options.Enabled || (before.Unhealthy is null) == (_history.Unhealthy is null))
             return;
         if (failure is null)

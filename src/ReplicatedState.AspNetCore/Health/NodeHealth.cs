@@ -50,10 +50,17 @@ internal sealed class NodeHealth(
                 return reason;
         }
 
-        return machines.Any() && !machines.Any(machine => status.Groups.Any(group => group.Name == machine.Name))
-            ? "The node doesn't run its machines yet: it is still reading them from its disk, or the cluster hasn't created their groups."
-            : null;
+        return RunsMachines(status)
+            ? null
+            : "The node doesn't run its machines yet: it is still reading them from its disk, or the cluster hasn't created their groups.";
     }
+
+    /// <summary>Whether the node's start is over: its machines have caught up once. It needn't be ready at this moment.</summary>
+    public bool HasStarted(NodeStatus status) =>
+        RunsMachines(status) && status.Groups.All(group => group.HasCaughtUp || LacksMachine(group, status));
+
+    private bool RunsMachines(NodeStatus status) =>
+        !machines.Any() || machines.Any(machine => status.Groups.Any(group => group.Name == machine.Name));
 
     /// <summary>
     /// Whether this binary lacks the group's machine but has others. This happens after a rollback of a deployment that added the machine;

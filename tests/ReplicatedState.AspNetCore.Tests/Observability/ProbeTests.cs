@@ -112,6 +112,30 @@ public sealed class ProbeTests
     }
 
     [Fact]
+    public async Task A_loop_that_hangs_before_the_first_check_or_probe_ends_liveness()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["health.timeout"] = "500ms", ["health.check_interval"] = "1h" } };
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        var runtime = node.Get<ReplicatedNode>();
+        await node.HoldsAsync("the start", () => Task.FromResult(runtime.Status.Groups.All(static group => group.HasCaughtUp)));
+        var end = new TaskCompletionSource();
+        try
+        {
+            node.Computer.OnClock = end.Task.Wait;
+            await node.HoldsAsync("the stall", () => Task.FromResult(runtime.Status.StalledMs > 500));
+            for (int check = 0; check < new HealthSection().UnhealthyThreshold; check++)
+                node.Get<HealthMonitor>().Check();
+
+            Assert.Equal(Fails, (await node.GetAsync("health/live")).Status);
+        }
+        finally
+        {
+            end.SetResult();
+        }
+    }
+
+    [Fact]
     public async Task A_node_whose_log_provider_throws_goes_on_checking_its_health()
     {
         await using var node = new ObservedNode("n1") { Keys = { ["health.check_interval"] = "50ms" } };
