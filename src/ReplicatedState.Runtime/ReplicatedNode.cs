@@ -236,7 +236,8 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
 
     private EncryptionLog EncryptionLog => new(Logger);
 
-    private string StopSentence => _parts?.Node.StopSentence ?? $"Node {_options.Name} has not been started.";
+    private string StopSentence => _parts?.Node.StopSentence
+        ?? $"Node {_options.Name} has not been started. It starts with its host, so call it later, as from a BackgroundService.";
 
     /// <summary>Has the leader confirm a barrier. It ends with a reply in any case. Any thread.</summary>
     internal void Confirm(GroupReplica replica, QueryBarrier barrier) => _parts!.Calls.Post(replica, barrier);
