@@ -63,7 +63,9 @@ internal sealed class FailedAttempts
     }
 
     /// <summary>The error of a call that has used up its lifetime or its retries.</summary>
-    public ConsensusException ToException(TimeSpan lifetime) => LastRefusal switch
+    /// <param name="lifetime">The call's time limit.</param>
+    /// <param name="poolDelayMs">How long the thread pool kept replies waiting during the call; null if it wasn't long.</param>
+    public ConsensusException ToException(TimeSpan lifetime, long? poolDelayMs) => LastRefusal switch
     {
         // A call leaves an overloaded leader, and may end just after a follower has sent it back.
         NotLeaderException { LeaderAddress: { } address } when _overloads?.GetValueOrDefault(address) is { } overload => overload,
@@ -73,11 +75,17 @@ internal sealed class FailedAttempts
             redirect.LeaderName,
             address),
         { } refusal => refusal,
-        null when _lastFailure.Reason is null => new ClusterUnreachableException($"No node answered within {lifetime}."),
+        null when _lastFailure.Reason is null =>
+            new ClusterUnreachableException($"{OwnCause(poolDelayMs)}No node answered within {lifetime}."),
         null => new ClusterUnreachableException(
-            (_wasAnswered ? "No attempt had a result. " : "No node answered. ")
+            OwnCause(poolDelayMs)
+            + (_wasAnswered ? "No attempt had a result. " : "No node answered. ")
             + $"{EarlierCause}The last attempt, at {_lastFailure.Node}, failed: {_lastFailure.Reason}"),
     };
+
+    private static string OwnCause(long? poolDelayMs) => poolDelayMs is null
+        ? ""
+        : $"This process's thread pool kept the client waiting for {poolDelayMs} ms, which may be the cause: find what blocks it. ";
 
     private void NoteFailure(string node, string? reason)
     {

@@ -88,6 +88,10 @@ internal abstract partial class RetriedCall
     /// <summary>Why the attempts so far have failed.</summary>
     protected FailedAttempts Failures => field ??= new FailedAttempts();
 
+    /// <summary>The pool's delays are in real time, so they say nothing about a call in virtual time.</summary>
+    private long? PoolDelayMs =>
+        Environment.Options.TimeProvider == TimeProvider.System ? SettledReplies.Shared.DelayWithin(Lifetime - Remaining) : null;
+
     /// <summary>Gives the call to a client, and starts its lifetime.</summary>
     protected void Attach(CallEnvironment environment)
     {
@@ -148,7 +152,7 @@ internal abstract partial class RetriedCall
     /// <summary>Returns the error of a call that ends without a reply.</summary>
     public ConsensusException Expire() => End(Environment.Retries.IsClosed && Failures.LastRefusal is null or NotLeaderException
         ? new ClusterUnreachableException("The client was disposed before the call had a result.")
-        : Failures.ToException(Lifetime));
+        : Failures.ToException(Lifetime, PoolDelayMs));
 
     /// <summary>
     /// Converts the error that ends the call to the one that the caller gets. If an earlier attempt may have been executed, a later refusal

@@ -13,9 +13,18 @@ internal sealed class SettledReplies : IThreadPoolWorkItem
     private const int TurnMax = 256;
 
     private readonly ConcurrentQueue<IThreadPoolWorkItem> _waiting = new();
+    private readonly PoolDelay _delay = new();
+    private long _queuedAtMs;
     private bool _isQueued;
 
     public static SettledReplies Shared { get; } = new();
+
+#pragma warning disable RS0030 // Only fairness and messages depend on this time, and simulations don't use the thread pool.
+    private static long NowMs => Environment.TickCount64;
+#pragma warning restore RS0030
+
+    /// <inheritdoc cref="PoolDelay.Within"/>
+    public long? DelayWithin(TimeSpan age) => _delay.Within(age, NowMs);
 
     public void Add(IThreadPoolWorkItem reply)
     {
@@ -25,24 +34,26 @@ internal sealed class SettledReplies : IThreadPoolWorkItem
 
     void IThreadPoolWorkItem.Execute()
     {
+        (long queuedAtMs, long beganMs) = (_queuedAtMs, NowMs);
+
         // The fence makes Add either see the flag cleared, or have its reply seen here.
         Interlocked.Exchange(ref _isQueued, false);
+        _delay.Note(queuedAtMs, beganMs);
         if (!_waiting.TryDequeue(out IThreadPoolWorkItem? reply))
             return;
         if (!_waiting.IsEmpty)
             EnsureQueued();
-#pragma warning disable RS0030 // Only fairness depends on this time, and simulations don't use the thread pool.
-        long began = Environment.TickCount64;
         int left = TurnMax;
         do
             reply.Execute();
-        while (--left > 0 && Environment.TickCount64 == began && _waiting.TryDequeue(out reply));
-#pragma warning restore RS0030
+        while (--left > 0 && NowMs == beganMs && _waiting.TryDequeue(out reply));
     }
 
     private void EnsureQueued()
     {
-        if (!Interlocked.Exchange(ref _isQueued, true))
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        if (Interlocked.Exchange(ref _isQueued, true))
+            return;
+        _queuedAtMs = NowMs;
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
 }
