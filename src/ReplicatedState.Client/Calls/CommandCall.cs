@@ -23,6 +23,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
     private DateTimeOffset _keyUsedAt;
+    private int _movesAtFirstSend;
     private int _room;
     private int? _resultBytes;
     private bool _hasTurn;
@@ -104,6 +105,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
             return new(late);
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
+        if (!MayHaveExecuted)
+            _movesAtFirstSend = Environment.Directory.Moves;
         if (!_key.IsEmpty && !MayHaveExecuted)
             _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         TimeSpan remaining = Remaining;
@@ -179,8 +182,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
 
     private EndpointReply? TakeLateResult()
     {
-        // The client has moved to another cluster, which may lack the command.
-        EndpointReply? late = _slot.Session is { IsAbandoned: true } ? null : _late.Take();
+        // If the client has moved since, the next cluster may lack the command.
+        EndpointReply? late = _movesAtFirstSend == Environment.Directory.Moves ? _late.Take() : null;
         _isResultLate = late is not null;
         return late;
     }

@@ -37,6 +37,24 @@ public sealed class AbandonedSessionTests
     }
 
     [Fact]
+    public async Task A_command_with_a_key_is_sent_to_the_next_cluster_despite_a_late_result_from_the_former()
+    {
+        TaskCompletionSource<EndpointReply> first = new();
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => ++attempts == 1 ? first.Task : Task.FromResult(Reply.Ok("next")));
+        await using var client = new TestClient(cluster);
+        Task<string> command = client.KeyedCommandAsync("key", "a");
+        await TestClient.UntilAsync(() => cluster.Commands.Length == 1);
+
+        cluster.Commands[0].Late!.Offer(Reply.Ok("former"));
+        cluster.Move();
+        first.SetResult(Reply.Lost());
+        await client.AdvanceUntilEndAsync(command);
+
+        Assert.Equal("next", await command);
+    }
+
+    [Fact]
     public async Task A_command_keeps_its_timeout_when_it_needs_a_second_opening()
     {
         TaskCompletionSource<EndpointReply>[] openings = [new(), new()];
