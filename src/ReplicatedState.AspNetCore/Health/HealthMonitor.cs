@@ -14,7 +14,8 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     : BackgroundService
 {
     private volatile HealthHistory _history = new();
-    private volatile bool _wasReady;
+    private volatile bool _hasStarted;
+    private Task _logged = Task.CompletedTask;
 
     /// <summary>Raised with the reason when the node becomes unhealthy, and with null when it is healthy again.</summary>
     public event Action<string?>? Changed;
@@ -35,7 +36,7 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
     {
         string? failure = LoopStall(status) ?? DiskStall(status) ?? health.ReadinessFailure(status);
         if (failure is null)
-            _wasReady = true;
+            _hasStarted = true;
         return failure;
     }
 
@@ -75,22 +76,19 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
         Checking?.Invoke();
         NodeStatus status = node.Status;
         string? failure = ReadinessFailure(status);
-        bool isStalled = LoopStall(status) is not null;
 
-        // A start may take long, so failures count only once the node has been ready. It may hang before anybody has seen that.
-        if (isStalled && health.HasStarted(status))
-            _wasReady = true;
-        if (!_wasReady)
+        // A start may take long, so failures count only after it. The node may have failed before anybody has seen it ready.
+        if (!_hasStarted && !health.HasStarted(status))
             return;
+        _hasStarted = true;
         HealthHistory before = _history;
-        _history = Options.Enabled ? before.After(failure, isStalled, Options) : new HealthHistory();
+        _history = Options.Enabled ? before.After(failure, LoopStall(status) is not null, Options) : new HealthHistory();
         if (!Options.Enabled || (before.Unhealthy is null) == (_history.Unhealthy is null))
             return;
-        if (failure is null)
-            LogHealthy();
-        else
-            LogUnhealthy(failure);
         Changed?.Invoke(failure);
+
+        // A blocked logger may be what holds up the node, and must not end the checks that get it restarted.
+        _logged = _logged.ContinueWith(_ => LogChange(failure), TaskScheduler.Default);
     }
 
     /// <inheritdoc/>
@@ -111,6 +109,14 @@ internal sealed partial class HealthMonitor(ReplicatedNode node, NodeHealth heal
 
     private string? LivenessFailure(NodeStatus status) => NodeHealth.LivenessFailure(status)
         ?? (Options.Enabled && _history.Stalls >= Options.UnhealthyThreshold ? LoopStall(status) : null);
+
+    private void LogChange(string? failure)
+    {
+        if (failure is null)
+            LogHealthy();
+        else
+            LogUnhealthy(failure);
+    }
 
     [LoggerMessage(130, LogLevel.Warning, "The node is unhealthy: {Reason}")]
     private partial void LogUnhealthy(string reason);

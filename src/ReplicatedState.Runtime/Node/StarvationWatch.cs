@@ -12,9 +12,11 @@ internal sealed class StarvationWatch(NodeContext node, Func<bool> isPoolWaiting
     public void Look(int intervalMs)
     {
         _waitedMs = isPoolWaiting() ? _waitedMs + intervalMs : 0;
-        bool isStarved = _waitedMs >= node.Options.Raft.ElectionTimeoutMinMs;
-        if (isStarved && !node.IsStarved)
+        bool wasStarved = node.IsStarved;
+        node.IsStarved = _waitedMs >= node.Options.Raft.ElectionTimeoutMinMs;
+
+        // Last, because a blocked logger may be what starves the pool.
+        if (node.IsStarved && !wasStarved)
             node.Log.ThreadPoolStarved(_waitedMs);
-        node.IsStarved = isStarved;
     }
 }

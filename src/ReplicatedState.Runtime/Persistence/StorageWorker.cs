@@ -178,9 +178,9 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
     private void EndWriting()
     {
         long tookMs = WritingMs;
-        Volatile.Write(ref _writingSinceUs, Idle);
         if (tookMs >= _node.Options.Raft.ElectionTimeoutMinMs / 2 && _slowWarning.IsDue(_node.Clock.MonotonicUs))
             _node.Log.SlowWrite(tookMs);
+        Volatile.Write(ref _writingSinceUs, Idle); // last, because writes wait behind a blocked logger too
     }
 
     /// <summary>

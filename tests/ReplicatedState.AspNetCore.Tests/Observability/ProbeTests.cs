@@ -136,6 +136,22 @@ public sealed class ProbeTests
     }
 
     [Fact]
+    public async Task A_failure_that_begins_before_the_first_check_or_probe_makes_the_node_unhealthy()
+    {
+        await using var node = new ObservedNode("n1") { Keys = { ["health.check_interval"] = "1h", ["health.unhealthy_threshold"] = "1" } };
+        await node.StartAsync();
+        await node.Stock.PutAsync(1);
+        var runtime = node.Get<ReplicatedNode>();
+        node.Computer.Free = 1;
+        await node.HoldsAsync("the failure", () => Task.FromResult(
+            runtime.Status is { LowSpace: not null } status && status.Groups.All(static group => group.HasCaughtUp)));
+
+        node.Get<HealthMonitor>().Check();
+
+        await node.HoldsAsync("the warning", () => Task.FromResult(node.Log.Messages.Any(line => line.Contains("The node is unhealthy"))));
+    }
+
+    [Fact]
     public async Task A_node_whose_log_provider_throws_goes_on_checking_its_health()
     {
         await using var node = new ObservedNode("n1") { Keys = { ["health.check_interval"] = "50ms" } };

@@ -11,6 +11,9 @@ internal sealed class RecordedWarnings(LogLevel least = LogLevel.Warning) : ILog
     /// <summary>A message with this text is recorded, and then fails.</summary>
     public string? ThrowsAt { get; set; }
 
+    /// <summary>Runs on the logging thread, after a message was recorded.</summary>
+    public Action<string>? OnMessage { get; set; }
+
     public ILogger CreateLogger(string categoryName) => this;
 
     public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("There is only this one.");
@@ -27,6 +30,7 @@ internal sealed class RecordedWarnings(LogLevel least = LogLevel.Warning) : ILog
             return;
         string message = formatter(state, exception);
         Messages.Enqueue(message);
+        OnMessage?.Invoke(message);
         if (ThrowsAt is { } text && message.Contains(text, StringComparison.Ordinal))
             throw new IOException("The log's disk is full.");
     }

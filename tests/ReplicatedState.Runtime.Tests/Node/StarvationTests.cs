@@ -27,6 +27,21 @@ public sealed class StarvationTests
     }
 
     [Fact]
+    public void Shards_know_of_the_starvation_before_its_warning_can_block()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.RunFor(500);
+        TestNode starved = cluster.Leader;
+        bool? wasKnown = null;
+        starved.Log.OnLine = () => wasKnown ??= starved.Running!.RunningParts.Node.IsStarved;
+
+        starved.IsThreadPoolWaiting = true;
+        cluster.RunUntil(() => starved.Log.Count("waited in the thread pool") > 0);
+
+        Assert.True(wasKnown);
+    }
+
+    [Fact]
     public void Short_waits_change_no_leader()
     {
         TestCluster cluster = TestCluster.Formed(3);

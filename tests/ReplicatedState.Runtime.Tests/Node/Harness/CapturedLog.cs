@@ -10,6 +10,9 @@ internal sealed class CapturedLog : ILoggerFactory, ILogger
     /// <summary>Whether each line throws after it was captured.</summary>
     public bool Throws { get; set; }
 
+    /// <summary>Runs on the logging thread, after a line was captured.</summary>
+    public Action? OnLine { get; set; }
+
     /// <summary>How many lines contain a text.</summary>
     public int Count(string text)
     {
@@ -31,6 +34,7 @@ internal sealed class CapturedLog : ILoggerFactory, ILogger
     {
         lock (_lines)
             _lines.Add(formatter(state, exception));
+        OnLine?.Invoke();
         if (Throws)
             throw new IOException("The log's disk is full.");
     }
