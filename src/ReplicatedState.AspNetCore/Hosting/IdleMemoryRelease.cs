@@ -14,6 +14,12 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Fewer allocations since the last release aren't worth a pause.</summary>
     private const long AllocatedBytesMin = 32L << 20;
 
+    /// <summary>
+    /// A load too light for the CPU to show has ended when the allocations fall by this factor. Those of probes and scrapes go on, and
+    /// would take the memory back at once.
+    /// </summary>
+    private const int AllocationDropMin = 4;
+
     private const long BackoffBytesMax = 1L << 30;
 
     /// <summary>The pause must not cause an election. A tree of small objects with twice this size took 0.7 s.</summary>
@@ -38,7 +44,12 @@ internal sealed partial class IdleMemoryRelease(
     private const int GapBytesDivisor = 24;
 
     private TimeSpan _cpuTime = process.CpuTime;
+    private long _allocated = process.AllocatedBytes;
     private long _allocatedAtRelease;
+
+    /// <summary>The most that an interval has allocated since the last release; unlimited after the start, and after a busy one.</summary>
+    private long _peakBytes = long.MaxValue;
+
     private long _collectsFrom;
 
     /// <summary>The allocations between two background collections. They double while no release follows: the heap may be live.</summary>
@@ -51,9 +62,12 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Releases memory if the process was idle for the interval that has just ended.</summary>
     public void OnIntervalEnded()
     {
-        TimeSpan before = _cpuTime;
-        _cpuTime = process.CpuTime;
-        if (_cpuTime - before > Interval * IdleCpuMax || !IsAfterLoad() || !process.AllowsPause)
+        (TimeSpan cpuTimeBefore, long allocatedBefore) = (_cpuTime, _allocated);
+        (_cpuTime, _allocated) = (process.CpuTime, process.AllocatedBytes);
+        bool isBusy = _cpuTime - cpuTimeBefore > Interval * IdleCpuMax;
+        long intervalBytes = _allocated - allocatedBefore;
+        _peakBytes = isBusy ? long.MaxValue : Math.Max(_peakBytes, intervalBytes);
+        if (isBusy || !IsAfterLoad(intervalBytes) || !process.AllowsPause)
             return;
         (long small, long large) = MeasureHeap();
         if (small + (large / LargeBytesDivisor) + (process.GapBytes / GapBytesDivisor) <= HeapBytesLimit)
@@ -63,7 +77,7 @@ internal sealed partial class IdleMemoryRelease(
         else if (MayCollect(small, large) && process.AllocatedBytes >= _collectsFrom)
         {
             // The excess may be garbage. Then the heap is small enough after the next interval.
-            process.EmptyPools();
+            EmptyPools();
             _collectsFrom = process.AllocatedBytes + _backoffBytes;
             _backoffBytes = Math.Min(2 * _backoffBytes, BackoffBytesMax);
             process.CollectInBackground();
@@ -97,12 +111,20 @@ internal sealed partial class IdleMemoryRelease(
         ? small + (large / LargeGarbageDivisor) <= CompactedTimesMax * HeapBytesLimit
         : small + large <= GarbageTimesMax * HeapBytesLimit;
 
-    private bool IsAfterLoad() => process.AllocatedBytes - _allocatedAtRelease >= AllocatedBytesMin;
+    private bool IsAfterLoad(long intervalBytes) =>
+        _allocated - _allocatedAtRelease >= AllocatedBytesMin && intervalBytes <= _peakBytes / AllocationDropMin;
+
+    /// <summary>This allocates, but is no load.</summary>
+    private void EmptyPools()
+    {
+        process.EmptyPools();
+        _allocated = process.AllocatedBytes;
+    }
 
     private void Release()
     {
-        process.EmptyPools();
-        (_allocatedAtRelease, _collectsFrom, _backoffBytes) = (process.AllocatedBytes, 0, AllocatedBytesMin);
+        EmptyPools();
+        (_allocatedAtRelease, _peakBytes, _collectsFrom, _backoffBytes) = (_allocated, 0, 0, AllocatedBytesMin);
         long began = time.GetTimestamp();
         long mebibytes = process.Release() >> 20;
         long milliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds;

@@ -44,6 +44,23 @@ public sealed class IdleMemoryReleaseTests : IDisposable
     }
 
     [Theory]
+    [InlineData(4)]
+    [InlineData(100)]
+    public void The_steady_garbage_of_probes_and_scrapes_is_no_load(long mebibytes)
+    {
+        Pass(intervals: 100, mebibytes);
+        Assert.Equal(1, _process.Releases);
+
+        _process.CpuTime += TimeSpan.FromSeconds(4);
+        Pass(intervals: 100, mebibytes);
+        Assert.Equal(2, _process.Releases);
+
+        Pass(intervals: 1, 4 * mebibytes);
+        Pass(intervals: 100, mebibytes);
+        Assert.Equal(3, _process.Releases);
+    }
+
+    [Theory]
     [InlineData(1000, 64, 1)]
     [InlineData(1000, 65, 0)]
     [InlineData(250, 16, 1)]
@@ -164,6 +181,15 @@ public sealed class IdleMemoryReleaseTests : IDisposable
     [InlineData("25h")]
     public void An_interval_outside_the_range_is_refused(string interval) =>
         Configured.Environment(("CONSENSUS_ADVANCED__RELEASE_MEMORY_AFTER", interval)).RefusedWith("must be between 1s and 1d");
+
+    private void Pass(int intervals, long mebibytes)
+    {
+        for (int interval = 0; interval < intervals; interval++)
+        {
+            _process.AllocatedBytes += mebibytes << 20;
+            _release.OnIntervalEnded();
+        }
+    }
 
     private sealed class ScriptedProcess : IProcessMemory
     {
