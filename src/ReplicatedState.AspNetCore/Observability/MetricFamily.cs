@@ -36,10 +36,12 @@ internal sealed class MetricFamily(Instrument instrument)
         series.Add(value, bucket);
     }
 
-    public void Clear()
+    /// <summary>Prepares an observable instrument for a scrape. Series that aren't observed again are gone afterwards.</summary>
+    /// <remarks>The others are reused: thousands of new ones for each scrape would outlive a collection, and grow the heap.</remarks>
+    public void Reset()
     {
-        _series.Clear();
-        _recent = null;
+        foreach ((_, MetricSeries series) in _series)
+            series.Reset();
     }
 
     public void WriteTo(StringBuilder text, string prefix)
@@ -47,9 +49,17 @@ internal sealed class MetricFamily(Instrument instrument)
         string name = $"{prefix}_{Name}";
         string[] bounds = [.. _bounds.Select(static bound => bound.ToString(CultureInfo.InvariantCulture)), "+Inf"];
         text.Append(CultureInfo.InvariantCulture, $"# HELP {name} {instrument.Description}\n# TYPE {name} {Type}\n");
+        Span<long> counts = stackalloc long[bounds.Length];
         foreach (MetricSeries series in _series.Values.OrderBy(static series => series.Labels, StringComparer.Ordinal))
         {
-            (double sum, long[] counts) = series.Read();
+            double sum = series.Read(counts);
+            if (instrument.IsObservable && counts[0] == 0)
+            {
+                _series.TryRemove(series.Key, out _);
+                _recent = null;
+                continue;
+            }
+
             if (instrument is not Histogram<double>)
             {
                 WriteSample(text, name, series.Labels, sum);
@@ -66,8 +76,13 @@ internal sealed class MetricFamily(Instrument instrument)
         }
     }
 
-    private static void WriteSample(StringBuilder text, string name, string labels, double value) =>
-        text.Append(CultureInfo.InvariantCulture, $"{name}{(labels.Length > 0 ? $"{{{labels}}}" : "")} {value}\n");
+    private static void WriteSample(StringBuilder text, string name, string labels, double value)
+    {
+        text.Append(name);
+        if (labels.Length > 0)
+            text.Append('{').Append(labels).Append('}');
+        text.Append(CultureInfo.InvariantCulture, $" {value}\n");
+    }
 
     private static string TypeOf(Instrument instrument) => instrument switch
     {

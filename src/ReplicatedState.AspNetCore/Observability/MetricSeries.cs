@@ -22,21 +22,21 @@ internal sealed class MetricSeries((string?, string?) key, string labels, int bu
         cell.Gate.Exit();
     }
 
-    public (double Sum, long[] Counts) Read()
+    /// <summary>Returns the sum, and writes the counts by bucket.</summary>
+    public double Read(Span<long> counts)
     {
-        double sum = 0;
-        long[] counts = new long[buckets];
-        foreach (Cell cell in (Volatile.Read(ref _ofCores) ?? []).OfType<Cell>().Prepend(_first))
-        {
-            lock (cell.Gate)
-            {
-                sum += cell.Sum;
-                for (int bucket = 0; bucket < buckets; bucket++)
-                    counts[bucket] += cell.Counts[bucket];
-            }
-        }
+        counts.Clear();
+        double sum = _first.AddTo(counts);
+        foreach (Cell? cell in Volatile.Read(ref _ofCores) ?? [])
+            sum += cell?.AddTo(counts) ?? 0;
+        return sum;
+    }
 
-        return (sum, counts);
+    /// <summary>Forgets all measurements. Only while no other thread uses the series.</summary>
+    public void Reset()
+    {
+        (_first.Sum, _ofCores) = (0, null);
+        Array.Clear(_first.Counts);
     }
 
     private Cell CellOfCore()
@@ -56,5 +56,16 @@ internal sealed class MetricSeries((string?, string?) key, string labels, int bu
         public long[] Counts { get; } = new long[buckets + 16];
 
         public double Sum { get; set; }
+
+        /// <summary>Adds the counts to others, and returns the sum.</summary>
+        public double AddTo(Span<long> counts)
+        {
+            lock (Gate)
+            {
+                for (int bucket = 0; bucket < counts.Length; bucket++)
+                    counts[bucket] += Counts[bucket];
+                return Sum;
+            }
+        }
     }
 }

@@ -57,7 +57,7 @@ internal sealed class PrometheusExporter : IDisposable
         {
             // A series that isn't observed again is gone, such as a follower's lag on a former leader.
             foreach (MetricFamily family in _families.Where(static family => family.Instrument.IsObservable))
-                family.Clear();
+                family.Reset();
             StatusMetrics.Record(_listener);
             foreach (MetricFamily family in _families.OrderBy(static family => family.Name, StringComparer.Ordinal))
             {

@@ -231,6 +231,33 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public void A_scrape_reuses_the_series_of_a_gauge_and_shows_only_what_it_has_observed()
+    {
+        using var meter = new Meter("test");
+        var family = new MetricFamily(meter.CreateObservableGauge("replicatedstate.a", static () => 0.0, description: "Help"));
+        KeyValuePair<string, object?>[] stays = [new("group", "stays")], leaves = [new("group", "leaves")];
+        family.Add(1, stays);
+        family.Add(2, leaves);
+
+        family.Reset();
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        family.Add(0, stays);
+        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        Assert.Equal(["x_a{group=\"stays\"} 0"], Samples());
+
+        family.Reset();
+        family.Add(3, leaves);
+        Assert.Equal(["x_a{group=\"leaves\"} 3"], Samples());
+
+        string[] Samples()
+        {
+            var text = new StringBuilder();
+            family.WriteTo(text, "x");
+            return text.ToString().Split('\n')[2..^1];
+        }
+    }
+
+    [Fact]
     public void A_measurement_of_a_known_series_allocates_nothing()
     {
         using var meter = new Meter("test");
