@@ -56,8 +56,9 @@ internal sealed class NodeHealth(
     }
 
     /// <summary>Whether the node's start is over: its machines have caught up once. It needn't be ready at this moment.</summary>
-    public bool HasStarted(NodeStatus status) =>
-        RunsMachines(status) && status.Groups.All(group => group.HasCaughtUp || LacksMachine(group, status));
+    public bool HasStarted(NodeStatus status) => status.State == NodeState.Running
+        && RunsMachines(status)
+        && status.Groups.All(group => group.HasCaughtUp || LacksMachine(group, status));
 
     private bool RunsMachines(NodeStatus status) =>
         !machines.Any() || machines.Any(machine => status.Groups.Any(group => group.Name == machine.Name));
