@@ -99,7 +99,7 @@ internal sealed class Supervisor(
                 SupersededChanged?.Invoke();
             groups.Look();
             reconciler.Look(now);
-            administrator.Look(now);
+            administrator.Look(now, IsRemoved);
             cursors.Expire(now);
             starvation.Look(_lookIntervalMs);
             maintenance.Look(now);

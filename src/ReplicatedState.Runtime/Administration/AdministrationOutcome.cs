@@ -5,7 +5,7 @@ namespace ReplicatedState.Runtime.Administration;
 /// <param name="Message">A message for people.</param>
 /// <param name="Reason">Refused: the reason.</param>
 /// <param name="Index">
-/// Done: the snapshot's index, or the index of the system group's entry that made the change; 0 if neither applies.
+/// Done: the snapshot's index, or the index of the system group's entry that made the change; 0 if neither applies or is known.
 /// </param>
 public sealed record AdministrationOutcome(
     AdministrationStatus Status, string Message, AdministrationRefusal Reason = AdministrationRefusal.Rejected, ulong Index = 0)

@@ -83,7 +83,9 @@ internal sealed class Administrator(
     }
 
     /// <summary>Advances every open order.</summary>
-    public void Look(long nowMs)
+    /// <param name="nowMs">The time.</param>
+    /// <param name="isRemoved">Whether this node has learned that it has left the cluster.</param>
+    public void Look(long nowMs, bool isRemoved)
     {
         lock (_gate)
         {
@@ -98,7 +100,7 @@ internal sealed class Administrator(
         for (int i = _open.Count - 1; i >= 0; i--)
         {
             OpenOrder open = _open[i];
-            if (Advance(open, nowMs) is not { } outcome)
+            if (((isRemoved ? OfOwnRemoval(open) : null) ?? Advance(open, nowMs)) is not { } outcome)
                 continue;
             _open.RemoveAt(i);
             _refusals.Note(open, outcome, SystemTerm);
@@ -174,6 +176,15 @@ internal sealed class Administrator(
 
         _open.RemoveAt(position);
         open.Answer(answer.Outcome);
+    }
+
+    /// <summary>The leader's answer may be lost when it closes its streams to this node, and then no leader can be asked again.</summary>
+    private AdministrationOutcome? OfOwnRemoval(OpenOrder open)
+    {
+        if (open.Order.Action != AdministrationAction.RemoveMember || open.Order.MemberId != node.Identity.RaftId)
+            return null;
+        bool hasMissedEntry = view.MemberOf(node.Identity.RaftId) is { Standing: not MemberStanding.Leaving };
+        return AdministrationOutcome.Done($"'{node.Options.Name}' has left.", hasMissedEntry ? 0 : view.State.MembershipIndex);
     }
 
     private AdministrationOutcome? Advance(OpenOrder open, long nowMs)

@@ -68,6 +68,25 @@ public sealed class RepeatedOrderTests
         }
     }
 
+    /// <summary>The leader closes its streams to a removed member right after its answer, and takes no repeated order from it.</summary>
+    [Fact]
+    public void A_node_that_was_asked_to_remove_itself_is_done_although_the_leaders_answer_is_lost()
+    {
+        TestCluster cluster = TestCluster.Formed(5);
+        TestNode leader = cluster.Nodes.Single(static node => node.Leads(SystemMachine.MachineName));
+        TestNode asked = cluster.Nodes.First(node => node != leader && !node.Leads());
+        TestNode.Order order = asked.Administer(AdministrationAction.RemoveMember, asked.Name);
+        SystemState Records() => leader.Running!.RunningParts.View.State;
+        cluster.StepUntil(() => Records().MemberNamed(asked.Name)!.Standing == MemberStanding.Leaving);
+
+        cluster.Network.Isolate(asked.Address, cluster.Nodes.Select(static node => node.Address));
+        cluster.RunUntil(() => Records().MemberNamed(asked.Name) is null);
+        Assert.Null(order.Outcome);
+        cluster.Network.Heal();
+
+        MembershipSteps.Done(cluster, order);
+    }
+
     [Fact]
     public void A_leader_that_has_removed_a_member_says_so()
     {
