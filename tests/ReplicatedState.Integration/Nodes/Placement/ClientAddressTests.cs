@@ -132,22 +132,32 @@ public abstract class ClientAddressTests(string transport) : IAsyncLifetime
     [Fact]
     public async Task A_follower_gives_up_a_forwarded_watch_at_a_silent_leader_once_another_node_leads()
     {
-        var never = TimeSpan.FromMinutes(10);
+        (TimeSpan never, TimeSpan stalledAfter) = (TimeSpan.FromMinutes(10), default);
         (int leader, int follower) = await StartAsync((_, consensus) =>
-            (consensus.Transport.KeepAliveTimeout, consensus.Advanced.EnableReadIndex) = (never, false));
+            (consensus.Transport.KeepAliveTimeout, stalledAfter) = (never, consensus.Raft.ElectionTimeoutMax));
         Trio.Balancer.Targets = [Trio.BindPorts[follower]];
-        await using var client =
-            new ReplicatedStateClient(new() { Endpoints = { Trio.Balancer.Address }, AttemptTimeout = never, CallTimeout = never });
-        await new VisitsClient(client.Machine()).CountAsync();
-        ReplicatedNode leading = Trio.Service<ReplicatedNode>(leader);
-        ulong before = leading.Status.Groups[^1].LastIndex;
+        IVisitsClient visits = Trio.Connect(Trio.Balancer, options => options.AttemptTimeout = options.CallTimeout = never);
+        await visits.CountAsync();
+
+        // Only a follower that applies nothing forwards watches.
+        using var gate = new QueryGate();
+        Task lingering = Task.Run(() => Trio.Service<IVisitsClient>(follower).LingerAsync(gate.Id, ReadConsistency.Local).AsTask());
+        await gate.Reached.WaitAsync(Eventually.Patience);
+        await Trio.Service<IVisitsClient>(leader).AddAsync();
+        await HoldsAsync("the stall", follower, status => status.Groups[^1].BehindMs > stalledAfter.TotalMilliseconds);
+        Task forwarded = visits.WatchVisitNoteAsync(EventPosition.First).FirstAsync().AsTask();
+        await HoldsAsync("the watch", leader, static status => status.PendingRequests > 0);
 
         Trio.PeerLinks[leader].DropsReplies = true;
-        Task<EventPage> forwarded = client.Machine().ReadEventsAsync(new EventRequest(1, EventPosition.Now), default).AsTask();
-        await Eventually.HoldsAsync("the read's entry", () => Task.FromResult(leading.Status.Groups[^1].LastIndex > before), () => "");
+        gate.Dispose();
+        await lingering;
         await Trio.Service<IConsensusService>(leader).StepDownAsync();
+        await Trio.Service<IVisitsClient>(leader).NoteAsync(1);
 
-        (await forwarded.WaitAsync(Eventually.Patience)).Dispose();
+        await forwarded.WaitAsync(Eventually.Patience);
+
+        Task HoldsAsync(string what, int node, Func<NodeStatus, bool> holds) =>
+            Eventually.HoldsAsync(what, () => Task.FromResult(holds(Trio.Service<ReplicatedNode>(node).Status)), () => "");
     }
 
     [Fact]
