@@ -18,12 +18,12 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     /// <summary>How long every group keeps an idempotency key or an unused session, whatever the client's options say.</summary>
     private static readonly TimeSpan GroupTtl = TimeSpan.FromMinutes(10);
 
-    private readonly LateResult _late = new();
+    private LateResult _late = new();
     private SessionSlot _slot;
     private ReadOnlyMemory<byte> _key;
     private string? _caller;
     private DateTimeOffset _keyUsedAt;
-    private int _movesAtFirstSend;
+    private int _movesOfLate;
     private int _room;
     private int? _resultBytes;
     private bool _hasTurn;
@@ -105,8 +105,8 @@ internal sealed class CommandCall : PooledCall<CommandCall>
             return new(late);
         ulong acknowledged = _slot.Session?.AcknowledgedUpTo ?? 0;
         _wasBehindOthers = _slot.Sequence > acknowledged + 1;
-        if (!MayHaveExecuted)
-            _movesAtFirstSend = Environment.Directory.Moves;
+        if (Environment.Directory.Moves is var moves && moves != _movesOfLate)
+            (_late, _movesOfLate) = (new LateResult(), moves); // attempts at the former cluster keep the old object
         if (!_key.IsEmpty && !MayHaveExecuted)
             _keyUsedAt = Environment.Options.TimeProvider.GetUtcNow();
         TimeSpan remaining = Remaining;
@@ -183,7 +183,7 @@ internal sealed class CommandCall : PooledCall<CommandCall>
     private EndpointReply? TakeLateResult()
     {
         // If the client has moved since, the next cluster may lack the command.
-        EndpointReply? late = _movesAtFirstSend == Environment.Directory.Moves ? _late.Take() : null;
+        EndpointReply? late = _movesOfLate == Environment.Directory.Moves ? _late.Take() : null;
         _isResultLate = late is not null;
         return late;
     }

@@ -55,6 +55,27 @@ public sealed class AbandonedSessionTests
     }
 
     [Fact]
+    public async Task A_command_with_a_key_takes_a_late_result_from_the_next_cluster()
+    {
+        TaskCompletionSource<EndpointReply>[] replies = [new(), new()];
+        int attempts = 0;
+        var cluster = new ScriptedCluster(_ => attempts < 2 ? replies[attempts++].Task : Task.FromResult(Reply.Ok("repeated")));
+        await using var client = new TestClient(cluster);
+        Task<string> command = client.KeyedCommandAsync("key", "a");
+        await TestClient.UntilAsync(() => cluster.Commands.Length == 1);
+        cluster.Move();
+        replies[0].SetResult(Reply.Lost());
+        await TestClient.UntilAsync(() => cluster.Commands.Length == 2);
+
+        cluster.Commands[0].Late!.Offer(Reply.Ok("former"));
+        cluster.Commands[1].Late!.Offer(Reply.Ok("next"));
+        replies[1].SetResult(Reply.Lost());
+        await client.AdvanceUntilEndAsync(command);
+
+        Assert.Equal("next", await command);
+    }
+
+    [Fact]
     public async Task A_command_keeps_its_timeout_when_it_needs_a_second_opening()
     {
         TaskCompletionSource<EndpointReply>[] openings = [new(), new()];
