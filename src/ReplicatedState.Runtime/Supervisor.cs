@@ -31,6 +31,7 @@ internal sealed class Supervisor(
     private readonly int _lookIntervalMs = Math.Min(LookIntervalMsMax, node.Options.Raft.HeartbeatIntervalMs);
     private IWakeHandle? _wake;
     private string? _waitReason;
+    private long _turnBeganMs = long.MaxValue;
 
     /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> is set. It stays so until a restart.</summary>
     public event Action? SupersededChanged;
@@ -40,6 +41,9 @@ internal sealed class Supervisor(
 
     /// <summary>Why the node takes no part in a cluster, for operators; null while it does. Any thread.</summary>
     public string? WaitReason => Volatile.Read(ref _waitReason);
+
+    /// <summary>When the present turn began; <see cref="long.MaxValue"/> between turns. Any thread.</summary>
+    public long TurnBeganMs => Volatile.Read(ref _turnBeganMs);
 
     /// <inheritdoc cref="MemberWatch.IsRemoved"/>
     public bool IsRemoved => members.IsRemoved;
@@ -62,6 +66,7 @@ internal sealed class Supervisor(
             return false;
         try
         {
+            Volatile.Write(ref _turnBeganMs, node.Clock.MonotonicMs);
             return Turn();
         }
         catch (ObjectDisposedException) when (node.IsStopped)
@@ -72,6 +77,10 @@ internal sealed class Supervisor(
         {
             node.Fail($"The supervisor failed, so the node stops: {failure.Message}", failure);
             return false;
+        }
+        finally
+        {
+            Volatile.Write(ref _turnBeganMs, long.MaxValue);
         }
     }
 

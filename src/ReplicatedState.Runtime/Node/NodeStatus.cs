@@ -88,7 +88,7 @@ public sealed record NodeStatus(
     /// <summary>Why this node stores no entries at the moment: its disk is nearly full, or hangs. Null if it does.</summary>
     internal string? DiskTrouble { get; init; }
 
-    /// <summary>For how many milliseconds a group's tick is overdue, because its thread is blocked; 0 if none is.</summary>
+    /// <summary>For how many milliseconds the thread of a group, or the one that maintains the node, is blocked; 0 if none is.</summary>
     public long StalledMs { get; init; }
 
     /// <summary>The groups whose shard has stood still for so long that other voters may have elected a leader.</summary>

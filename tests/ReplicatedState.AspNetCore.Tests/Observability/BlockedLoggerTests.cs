@@ -54,21 +54,52 @@ public sealed class BlockedLoggerTests
         await put;
     }
 
+    /// <summary>The thread that warns also dials the peers, and ends operators' orders. The groups go on without it.</summary>
+    [Fact]
+    public async Task A_node_is_not_live_while_the_warning_of_an_absent_member_waits()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync(CheckOften);
+        ObservedNode node = trio.Leader;
+        Block(node, at: "hasn't answered for 30 s");
+        try
+        {
+            await trio.Nodes[2].StopAsync();
+            await node.HoldsAsync("the warning", () =>
+            {
+                node.Computer.SkippedMs += _blocked.Task.IsCompleted ? 0 : 31_000;
+                return Task.FromResult(_blocked.Task.IsCompleted);
+            });
+            await node.Stock.PutAsync(1);
+
+            await node.AnswersAsync("health/live", Fails);
+        }
+        finally
+        {
+            _drained.SetResult();
+        }
+
+        await node.AnswersAsync("health/live", HttpStatusCode.OK);
+    }
+
+    private static void CheckOften(ObservedNode node) =>
+        (node.Keys["health.timeout"], node.Keys["health.check_interval"], node.Keys["storage.type"]) = ("500ms", "50ms", "journal");
+
     private async Task<ObservedNode> StartAsync(string blocksAt)
     {
-        var node = new ObservedNode("n1")
-        {
-            Keys = { ["health.timeout"] = "500ms", ["health.check_interval"] = "50ms", ["storage.type"] = "journal" },
-        };
+        var node = new ObservedNode("n1");
+        CheckOften(node);
         await node.StartAsync();
         await node.ReadyAsync();
-        node.Log.OnMessage = message =>
-        {
-            if (!message.Contains(blocksAt, StringComparison.Ordinal))
-                return;
-            _blocked.TrySetResult();
-            _drained.Task.Wait();
-        };
+        Block(node, blocksAt);
         return node;
     }
+
+    private void Block(ObservedNode node, string at) => node.Log.OnMessage = message =>
+    {
+        if (!message.Contains(at, StringComparison.Ordinal))
+            return;
+        _blocked.TrySetResult();
+        _drained.Task.Wait();
+    };
 }
