@@ -60,8 +60,10 @@ internal sealed class NodeHealth(
         && RunsMachines(status)
         && status.Groups.All(group => group.HasCaughtUp || LacksMachine(group, status));
 
-    private bool RunsMachines(NodeStatus status) =>
-        !machines.Any() || machines.Any(machine => status.Groups.Any(group => group.Name == machine.Name));
+    /// <summary>A node that has just joined a cluster runs no group yet, not even the system group.</summary>
+    private bool RunsMachines(NodeStatus status) => machines.Any()
+        ? machines.Any(machine => status.Groups.Any(group => group.Name == machine.Name))
+        : status.Groups.Count > 0;
 
     /// <summary>
     /// Whether this binary lacks the group's machine but has others. This happens after a rollback of a deployment that added the machine;

@@ -2,6 +2,7 @@ using System.Net;
 using Grpc.Core;
 using Grpc.Health.V1;
 using Grpc.Net.Client;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.Integration;
@@ -133,6 +134,20 @@ public sealed class ProbeTests
         {
             end.SetResult();
         }
+    }
+
+    [Fact]
+    public async Task A_node_without_machines_is_neither_started_nor_ready_before_it_runs_the_system_group()
+    {
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        await node.ReadyAsync();
+        NodeHealth health = ActivatorUtilities.CreateInstance<NodeHealth>(node.Get<IServiceProvider>(), new List<MachineRegistration>());
+        NodeStatus running = node.Get<ReplicatedNode>().Status;
+        NodeStatus joined = running with { Groups = [] };
+
+        Assert.Equal((true, false), (health.HasStarted(running), health.HasStarted(joined)));
+        Assert.NotNull(health.ReadinessFailure(joined));
     }
 
     [Fact]
