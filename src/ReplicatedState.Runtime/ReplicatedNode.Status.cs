@@ -18,6 +18,9 @@ public sealed partial class ReplicatedNode
     /// </summary>
     internal NodeStatus LastStatus => Describe(AllGroups, refreshes: false);
 
+    /// <summary>Whether this node has learned that it has left the cluster. Its records may never say so. Any thread.</summary>
+    internal bool IsRemoved => _parts is { Supervisor.IsRemoved: true };
+
     /// <summary>Null before the node has started.</summary>
     internal Peers.ClientAddresses? ClientAddresses => _parts?.ClientAddresses;
 

@@ -39,7 +39,7 @@ internal sealed class ClusterChanges(ReplicatedNode node, ClusterReader cluster,
     public async ValueTask RemoveAsync(string name, bool force, TimeSpan timeout, CancellationToken cancellationToken)
     {
         await Within(timeout).RemoveMemberAsync(name, force, cancellationToken).ConfigureAwait(false);
-        await LearnAsync(() => cluster.Find(name) is null, cancellationToken).ConfigureAwait(false);
+        await LearnAsync(() => cluster.Find(name) is null || node.IsRemoved, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Makes a learner a voter.</summary>
