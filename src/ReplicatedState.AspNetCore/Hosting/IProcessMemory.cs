@@ -6,6 +6,9 @@ internal interface IProcessMemory
     /// <summary>The CPU time of all threads since the start.</summary>
     TimeSpan CpuTime { get; }
 
+    /// <summary>The time that the just-in-time compiler has worked since the start.</summary>
+    TimeSpan CompilerTime { get; }
+
     /// <summary>The managed bytes that were allocated since the start.</summary>
     long AllocatedBytes { get; }
 
@@ -29,6 +32,9 @@ internal interface IProcessMemory
 
     /// <summary>Starts a full collection that runs beside the other threads, unless the application has turned those off.</summary>
     void CollectInBackground();
+
+    /// <summary>Gives back the native memory that was freed, which glibc keeps. Managed threads don't pause.</summary>
+    void TrimNativeHeap();
 
     /// <summary>Gives free memory back, while all managed threads pause. Returns the bytes by which the process shrank.</summary>
     long Release();

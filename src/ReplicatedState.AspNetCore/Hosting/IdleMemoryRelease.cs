@@ -43,7 +43,12 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Scattered objects are slow to move. Among 900 MiB of gaps, 16 MiB of them took 0.4 s, and 49 MiB took 0.8 s.</summary>
     private const int GapBytesDivisor = 24;
 
+    /// <summary>Less work of the compiler leaves little, and a trim walks the native heap of all libraries.</summary>
+    private static readonly TimeSpan CompilerTimeMin = TimeSpan.FromMilliseconds(100);
+
     private TimeSpan _cpuTime = process.CpuTime;
+    private TimeSpan _compilerTime;
+    private bool _wasCompiling;
     private long _allocated = process.AllocatedBytes;
     private long _allocatedAtRelease;
 
@@ -62,6 +67,7 @@ internal sealed partial class IdleMemoryRelease(
     /// <summary>Releases memory if the process was idle for the interval that has just ended.</summary>
     public void OnIntervalEnded()
     {
+        TrimAfterCompiler();
         (TimeSpan cpuTimeBefore, long allocatedBefore) = (_cpuTime, _allocated);
         (_cpuTime, _allocated) = (process.CpuTime, process.AllocatedBytes);
         bool isBusy = _cpuTime - cpuTimeBefore > Interval * IdleCpuMax;
@@ -97,6 +103,17 @@ internal sealed partial class IdleMemoryRelease(
             OnIntervalEnded();
     }
 
+    /// <summary>The compiler's working memory needs no pause, so it returns under load too. .NET frees it some seconds late.</summary>
+    private void TrimAfterCompiler()
+    {
+        bool isCompiling = process.CompilerTime - _compilerTime >= CompilerTimeMin;
+        if (isCompiling)
+            _compilerTime = process.CompilerTime;
+        if (isCompiling || _wasCompiling)
+            process.TrimNativeHeap();
+        _wasCompiling = isCompiling;
+    }
+
     /// <summary>The two parts are told apart only where that matters, because it takes a small collection.</summary>
     private (long Small, long Large) MeasureHeap()
     {
@@ -128,6 +145,7 @@ internal sealed partial class IdleMemoryRelease(
         long began = time.GetTimestamp();
         long mebibytes = process.Release() >> 20;
         long milliseconds = (long)time.GetElapsedTime(began).TotalMilliseconds;
+        _cpuTime = process.CpuTime; // the collection is no load either
         LogReleased(mebibytes, milliseconds);
     }
 

@@ -11,6 +11,8 @@ internal sealed partial class ProcessMemory : IProcessMemory
 
     public TimeSpan CpuTime => Environment.CpuUsage.TotalTime;
 
+    public TimeSpan CompilerTime => JitInfo.GetCompilationTime();
+
     public long AllocatedBytes => GC.GetTotalAllocatedBytes();
 
     public long HeapBytes => GC.GetTotalMemory(forceFullCollection: false);
@@ -49,14 +51,26 @@ internal sealed partial class ProcessMemory : IProcessMemory
         TryChangeMode(GCLatencyMode.SustainedLowLatency, GCLatencyMode.Interactive);
     }
 
+    public void TrimNativeHeap()
+    {
+        try
+        {
+            if (OperatingSystem.IsLinux())
+                _ = MallocTrim(0);
+        }
+        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
+        {
+            // musl has no such function.
+        }
+    }
+
     public long Release()
     {
         long before = Environment.WorkingSet;
 
         // An ordinary collection keeps free regions for later allocations.
         GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive);
-        if (OperatingSystem.IsLinux())
-            TrimNativeHeap();
+        TrimNativeHeap();
         return Math.Max(0, before - Environment.WorkingSet);
     }
 
@@ -72,19 +86,6 @@ internal sealed partial class ProcessMemory : IProcessMemory
         catch (InvalidOperationException)
         {
             return false; // the application has just begun a region without collections
-        }
-    }
-
-    /// <summary>glibc keeps freed native memory too.</summary>
-    private static void TrimNativeHeap()
-    {
-        try
-        {
-            _ = MallocTrim(0);
-        }
-        catch (Exception e) when (e is EntryPointNotFoundException or DllNotFoundException)
-        {
-            // musl has no such function.
         }
     }
 

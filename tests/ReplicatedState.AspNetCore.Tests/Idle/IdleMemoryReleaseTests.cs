@@ -60,6 +60,33 @@ public sealed class IdleMemoryReleaseTests : IDisposable
         Assert.Equal(3, _process.Releases);
     }
 
+    [Fact]
+    public void The_time_of_a_release_is_no_load()
+    {
+        (_options.Advanced.ReleaseMemoryAfter, _process.ReleaseTime) = (TimeSpan.FromSeconds(2), TimeSpan.FromMilliseconds(200));
+
+        Pass(intervals: 100, mebibytes: 4);
+
+        Assert.Equal(1, _process.Releases);
+    }
+
+    [Fact]
+    public void A_busy_process_returns_the_compilers_memory_until_the_compiler_has_rested_for_an_interval()
+    {
+        int[] compilerMs = [900, 900, 0, 0, 60, 60, 0, 0];
+
+        int[] trims = Array.ConvertAll(compilerMs, milliseconds =>
+        {
+            _process.CompilerTime += TimeSpan.FromMilliseconds(milliseconds);
+            _process.CpuTime += TimeSpan.FromMinutes(1);
+            _release.OnIntervalEnded();
+            return _process.Trims;
+        });
+
+        Assert.Equal([1, 2, 3, 3, 3, 4, 5, 5], trims);
+        Assert.Equal((0, 0), (_process.Collections, _process.Releases));
+    }
+
     [Theory]
     [InlineData(1000, 64, 1)]
     [InlineData(1000, 65, 0)]
@@ -195,6 +222,12 @@ public sealed class IdleMemoryReleaseTests : IDisposable
     {
         public TimeSpan CpuTime { get; set; }
 
+        public TimeSpan CompilerTime { get; set; }
+
+        public TimeSpan ReleaseTime { get; set; }
+
+        public int Trims { get; private set; }
+
         public long AllocatedBytes { get; set; }
 
         public long HeapBytes { get; set; }
@@ -219,6 +252,12 @@ public sealed class IdleMemoryReleaseTests : IDisposable
 
         public void CollectInBackground() => Collections++;
 
-        public long Release() => ++Releases;
+        public void TrimNativeHeap() => Trims++;
+
+        public long Release()
+        {
+            CpuTime += ReleaseTime;
+            return ++Releases;
+        }
     }
 }
