@@ -9,6 +9,7 @@ namespace ReplicatedState.Runtime.Peers;
 internal sealed class HeardGreetings(NodeContext node, ClusterView view)
 {
     private const int OthersMax = 64;
+    private const int NewcomersMax = 64;
     private const int WipedFreshMs = 10_000;
     private readonly Lock _gate = new();
     private readonly SortedDictionary<RaftId, Greeting> _heard = [];
@@ -21,12 +22,16 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     private readonly SortedDictionary<RaftId, NodePlace> _hearsay = [];
     private readonly Dictionary<string, (Greeting Greeting, long AtMs)> _wiped = new(StringComparer.Ordinal);
     private readonly Dictionary<string, RaftId> _newcomers = new(StringComparer.Ordinal);
+
+    /// <summary>The nodes whose first greeting named no cluster, the oldest first.</summary>
+    private readonly Queue<RaftId> _arrivals = [];
+
     private int _changes;
 
     /// <summary>A counter that changes with every greeting that is remembered.</summary>
     public int Changes => Volatile.Read(ref _changes);
 
-    /// <summary>The latest greeting of every node that was accepted, in the order of their ids.</summary>
+    /// <summary>The latest greeting of every accepted node, except long gone newcomers, in the order of their ids.</summary>
     public IReadOnlyList<Greeting> Latest
     {
         get
@@ -139,6 +144,8 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         PeerClaim? claim;
         lock (_gate)
         {
+            if (other.Cluster is null && !_heard.ContainsKey(other.Node))
+                NoteArrival(other.Node);
             (_heard[other.Node], _recordsThen[other.Node]) = (other, view.MemberOf(other.Node));
             if (other.Cluster is null)
                 _newcomers[other.Name] = other.Node;
@@ -190,6 +197,29 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     {
         lock (_gate)
             _wiped[other.Name] = (other, node.Clock.MonotonicMs);
+    }
+
+    /// <summary>A node that keeps restarting on an empty volume has another id each time.</summary>
+    private void NoteArrival(RaftId newcomer)
+    {
+        _arrivals.Enqueue(newcomer);
+        if (_arrivals.Count <= NewcomersMax)
+            return;
+        RaftId oldest = _arrivals.Dequeue();
+        if (_heard[oldest].Cluster is not null || view.MemberOf(oldest) is not null || view.State.Removed.Contains(oldest))
+            return;
+        if (_claims[oldest].HasStreams)
+        {
+            _arrivals.Enqueue(oldest);
+            return;
+        }
+
+        _heard.Remove(oldest);
+        _recordsThen.Remove(oldest);
+        _claims.Remove(oldest);
+        _movedTo.Remove(oldest);
+        foreach (string name in _newcomers.Keys.Where(name => _newcomers[name] == oldest))
+            _newcomers.Remove(name);
     }
 
     private void NoteHearsay(Greeting other)
