@@ -76,7 +76,7 @@ internal sealed class NodeParts
             services.Clock, services.Entropy.DrawUInt64, options.Transport.MaxMessageSize, options.OpenResultBytesMax);
         var slabs = new SlabPool(SlabBytesKept);
         Memory = new MemoryBudget(slabs, () => Node.Options.Advanced.MemoryBytesMax, services.Heap?.LimitBytes ?? long.MaxValue);
-        var queue = new SupervisorQueue();
+        var queue = new SupervisorQueue(services.Clock);
         var sender = new PeerSender(Node, Peers);
         Addresses = new AddressBook(Node);
         var handshake = new Handshake(Node, View, Machines, Peers, Addresses, new EncodingFile(services.Disk, directory.EncodingsPath))

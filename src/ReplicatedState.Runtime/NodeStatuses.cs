@@ -19,7 +19,7 @@ internal static class NodeStatuses
         var groups = new List<GroupStatus>(replicas.Length);
         var stalled = new List<GroupId>();
         long nowMs = node.Clock.MonotonicMs;
-        long tickedAtMs = Math.Min(nowMs, parts.Supervisor.TurnBeganMs);
+        long tickedAtMs = Math.Min(nowMs, parts.Supervisor.BusySinceMs);
         Span<long?> ticksOfShards = stackalloc long?[parts.Shards.All.Length]; // asking a shard takes locks that its calls need
         foreach (GroupReplica replica in replicas)
         {

@@ -31,7 +31,6 @@ internal sealed class Supervisor(
     private readonly int _lookIntervalMs = Math.Min(LookIntervalMsMax, node.Options.Raft.HeartbeatIntervalMs);
     private IWakeHandle? _wake;
     private string? _waitReason;
-    private long _turnBeganMs = long.MaxValue;
 
     /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> is set. It stays so until a restart.</summary>
     public event Action? SupersededChanged;
@@ -42,8 +41,8 @@ internal sealed class Supervisor(
     /// <summary>Why the node takes no part in a cluster, for operators; null while it does. Any thread.</summary>
     public string? WaitReason => Volatile.Read(ref _waitReason);
 
-    /// <summary>When the present turn began; <see cref="long.MaxValue"/> between turns. Any thread.</summary>
-    public long TurnBeganMs => Volatile.Read(ref _turnBeganMs);
+    /// <inheritdoc cref="SupervisorQueue.BusySinceMs"/>
+    public long BusySinceMs => queue.BusySinceMs;
 
     /// <inheritdoc cref="MemberWatch.IsRemoved"/>
     public bool IsRemoved => members.IsRemoved;
@@ -66,7 +65,7 @@ internal sealed class Supervisor(
             return false;
         try
         {
-            Volatile.Write(ref _turnBeganMs, node.Clock.MonotonicMs);
+            queue.BusySinceMs = node.Clock.MonotonicMs;
             return Turn();
         }
         catch (ObjectDisposedException) when (node.IsStopped)
@@ -80,7 +79,7 @@ internal sealed class Supervisor(
         }
         finally
         {
-            Volatile.Write(ref _turnBeganMs, long.MaxValue);
+            queue.BusySinceMs = long.MaxValue;
         }
     }
 

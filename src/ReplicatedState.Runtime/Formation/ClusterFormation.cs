@@ -246,7 +246,7 @@ internal sealed class ClusterFormation(
 
     private void SetIdentity(NodeIdentity identity)
     {
-        directory.WriteIdentity(identity);
+        supervisor.WaitForDisk(() => directory.WriteIdentity(identity));
         node.Identity = identity;
     }
 

@@ -3,17 +3,33 @@ using ReplicatedState.Runtime.Scheduling;
 namespace ReplicatedState.Runtime.Node;
 
 /// <summary>Work that other parts have for the node's supervisor. Any thread adds to it; the supervisor takes it.</summary>
-internal sealed class SupervisorQueue
+internal sealed class SupervisorQueue(IClock clock)
 {
     private readonly Mailbox<Action> _actions = new(int.MaxValue);
     private IWakeHandle? _wake;
     private long _nextLookMs;
+    private long _busySinceMs = long.MaxValue;
 
     /// <summary>When the supervisor checks everything again.</summary>
     public long NextLookMs
     {
         get => Volatile.Read(ref _nextLookMs);
         set => Interlocked.Exchange(ref _nextLookMs, value); // a full fence: a check sees the changes whose request it overwrites
+    }
+
+    /// <summary>Since when the supervisor works; <see cref="long.MaxValue"/> between its turns, and while it writes a file.</summary>
+    public long BusySinceMs
+    {
+        get => Volatile.Read(ref _busySinceMs);
+        set => Volatile.Write(ref _busySinceMs, value);
+    }
+
+    /// <summary>Writes a file within the supervisor's turn. A disk that hangs is no stall, because a restart wouldn't mend it.</summary>
+    public void WaitForDisk(Action write)
+    {
+        BusySinceMs = long.MaxValue;
+        write();
+        BusySinceMs = clock.MonotonicMs;
     }
 
     /// <summary>Runs an action on the supervisor's thread.</summary>

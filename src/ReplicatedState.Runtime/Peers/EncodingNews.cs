@@ -20,7 +20,7 @@ internal sealed class EncodingNews(Handshake handshake, PeerRegistry peers, Supe
     private void SaveAndSend()
     {
         Interlocked.Exchange(ref _isDue, false);
-        handshake.Encodings.Save();
+        supervisor.WaitForDisk(handshake.Encodings.Save);
         foreach (Peer peer in peers.All)
         {
             if (peer.Greeting?.Machines.Any(static machine => machine.EncodingHash != 0) == true)

@@ -187,7 +187,8 @@ internal sealed class PeerUpkeep(
         int changes = handshake.Heard.Changes;
         if (changes == _seenChanges || cluster.Members.IsEmpty)
             return;
-        addresses.Learn(handshake.Heard.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)), mayWrite: !space.IsLow);
+        supervisor.WaitForDisk(() =>
+            addresses.Learn(handshake.Heard.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)), mayWrite: !space.IsLow));
         _seenChanges = changes;
     }
 

@@ -38,7 +38,7 @@ public sealed class OutdatedVersionChoiceTests
     {
         TestCluster cluster = TestCluster.Formed(1, machines: Instances<First>(0));
         NodeParts parts = cluster.Nodes[0].Running!.RunningParts;
-        var trial = new VersionTrial(parts.Calls, parts.Groups, new SupervisorQueue())
+        var trial = new VersionTrial(parts.Calls, parts.Groups, new SupervisorQueue(parts.Node.Clock))
         {
             Kind = GroupOperationKind.TryVersion,
             Machine = TestCluster.Machine,

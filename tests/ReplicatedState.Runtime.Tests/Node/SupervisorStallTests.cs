@@ -1,0 +1,31 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Tests.Administration;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+public sealed class SupervisorStallTests
+{
+    /// <summary>A stall fails the liveness probe. With shared storage, all nodes would be restarted at once.</summary>
+    [Theory]
+    [InlineData("node.json.new")]
+    [InlineData("addresses.json.new")]
+    [InlineData("encodings.json.new")]
+    public void The_time_that_a_file_waits_for_the_disk_is_no_stall(string file)
+    {
+        TestCluster cluster = TestCluster.Formed(3, machines: ShapedTally<NetAndTax>.Machines);
+        TestNode newcomer = cluster.AddNewcomer();
+        newcomer.Start();
+        var busySince = new List<long>();
+        newcomer.OnOpeningFile = path =>
+        {
+            if (path.EndsWith(file, StringComparison.Ordinal))
+                busySince.Add(newcomer.Running!.RunningParts.Supervisor.BusySinceMs);
+        };
+
+        MembershipSteps.Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        cluster.RunUntil(() => busySince.Count > 0);
+
+        Assert.All(busySince, static since => Assert.Equal(long.MaxValue, since));
+    }
+}
