@@ -8,6 +8,7 @@ using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Observability;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Status;
+using ReplicatedState.Runtime.Node;
 
 // In the namespace where developers look for MapX methods.
 namespace Microsoft.AspNetCore.Builder;
@@ -33,7 +34,8 @@ public static class ReplicatedStateEndpointRouteBuilderExtensions
             ?? throw new InvalidOperationException("The application has no node: call AddReplicatedState first.");
         RouteGroupBuilder group = endpoints.MapGroup(options.PrefixFor(prefix));
         // The exporter is created here, so that it listens before the node starts.
-        group.MapGet("/metrics", endpoints.ServiceProvider.GetRequiredService<PrometheusExporter>().AnswerAsync)
+        PrometheusExporter exporter = endpoints.ServiceProvider.GetRequiredService<PrometheusExporter>();
+        group.MapGet("/metrics", context => exporter.AnswerAsync(context, context.RequestServices.GetRequiredService<ReplicatedNode>()))
             .RequireRole(AccessRole.Viewer);
         group.MapGet("/status", StatusAsync).RequireRole(AccessRole.Viewer);
         group.MapMethods("/health", [HttpMethods.Get, HttpMethods.Head], HealthAsync);

@@ -28,8 +28,7 @@ internal sealed class MetricFamily(Instrument instrument)
         // Calls come in runs of one kind, and comparing two references costs less than hashing two strings.
         MetricSeries? series = _recent;
         if (series is null || series.Key != key)
-            _recent = series =
-                _series.GetValueOrDefault(key) ?? _series.GetOrAdd(key, new MetricSeries(key, LabelsOf(tags), _bounds.Length + 1));
+            _recent = series = _series.GetValueOrDefault(key) ?? _series.GetOrAdd(key, Create(key, tags));
         int bucket = 0;
         while (bucket < _bounds.Length && value > _bounds[bucket])
             bucket++;
@@ -44,6 +43,16 @@ internal sealed class MetricFamily(Instrument instrument)
             series.Reset();
     }
 
+    /// <summary>Drops the series of other peers. Each member that was ever replaced would keep a histogram for every group.</summary>
+    public void KeepPeers(IReadOnlySet<string> members)
+    {
+        foreach ((_, MetricSeries series) in _series)
+        {
+            if (series.Peer is { } peer && !members.Contains(peer))
+                Remove(series);
+        }
+    }
+
     public void WriteTo(StringBuilder text, string prefix)
     {
         string name = $"{prefix}_{Name}";
@@ -55,8 +64,7 @@ internal sealed class MetricFamily(Instrument instrument)
             double sum = series.Read(counts);
             if (instrument.IsObservable && counts[0] == 0)
             {
-                _series.TryRemove(series.Key, out _);
-                _recent = null;
+                Remove(series);
                 continue;
             }
 
@@ -74,6 +82,15 @@ internal sealed class MetricFamily(Instrument instrument)
             WriteSample(text, $"{name}_sum", series.Labels, sum);
             WriteSample(text, $"{name}_count", series.Labels, total);
         }
+    }
+
+    private MetricSeries Create((string?, string?) key, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
+        new(key, LabelsOf(tags), _bounds.Length + 1) { Peer = tags is [.., { Key: "peer", Value: string peer }] ? peer : null };
+
+    private void Remove(MetricSeries series)
+    {
+        _series.TryRemove(series.Key, out _);
+        _recent = null;
     }
 
     private static void WriteSample(StringBuilder text, string name, string labels, double value)

@@ -12,6 +12,9 @@ internal sealed class MetricSeries((string?, string?) key, string labels, int bu
 
     public string Labels => labels;
 
+    /// <summary>The value of the label <c>peer</c>; null if there is none.</summary>
+    public string? Peer { get; init; }
+
     public void Add(double value, int bucket)
     {
         Cell cell = _first;

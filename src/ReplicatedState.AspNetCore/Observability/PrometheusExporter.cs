@@ -3,6 +3,8 @@ using System.Diagnostics.Metrics;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using ReplicatedState.AspNetCore.Configuration;
+using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Observability;
 
@@ -32,12 +34,12 @@ internal sealed class PrometheusExporter : IDisposable
         _listener.Start();
     }
 
-    public async Task AnswerAsync(HttpContext context)
+    public async Task AnswerAsync(HttpContext context, ReplicatedNode node)
     {
         bool isEnabled = _live.Current.Observability.Metrics.Enabled;
         context.Response.StatusCode = isEnabled ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
         context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-        StringBuilder text = isEnabled ? Scrape() : new("This node has no metrics: observability.metrics.enabled is false.\n");
+        StringBuilder text = isEnabled ? Scrape(node) : new("This node has no metrics: observability.metrics.enabled is false.\n");
 
         // In pieces, because hundreds of machines give megabytes.
         var writer = new StreamWriter(context.Response.Body, bufferSize: 16 * 1024, leaveOpen: true);
@@ -48,7 +50,7 @@ internal sealed class PrometheusExporter : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _listener.Dispose();
 
-    private StringBuilder Scrape()
+    private StringBuilder Scrape(ReplicatedNode node)
     {
         MetricsSection options = _live.Current.Observability.Metrics;
         string prefix = options.Namespace.Replace('-', '_').Replace('.', '_').TrimEnd('_');
@@ -59,8 +61,11 @@ internal sealed class PrometheusExporter : IDisposable
             foreach (MetricFamily family in _families.Where(static family => family.Instrument.IsObservable))
                 family.Reset();
             StatusMetrics.Record(_listener);
+            HashSet<string> members = [.. node.LastStatusOf(GroupId.System).Members.Select(static member => member.Name)];
             foreach (MetricFamily family in _families.OrderBy(static family => family.Name, StringComparer.Ordinal))
             {
+                if (!family.Instrument.IsObservable)
+                    family.KeepPeers(members);
                 if (options.EnableDetailedMetrics || family.Instrument is not Histogram<double>)
                     family.WriteTo(text, prefix);
             }

@@ -42,6 +42,30 @@ public sealed class MetricsTests
     }
 
     [Fact]
+    public async Task A_removed_member_leaves_no_series()
+    {
+        await using var trio = new ObservedTrio();
+        await trio.StartAsync();
+        ObservedNode leader = trio.Leader;
+        foreach (string peer in (string[])["n2", "n3"])
+        {
+            await leader.HoldsAsync($"the latency of {peer}", async () =>
+            {
+                await leader.Stock.PutAsync(1);
+                return await LatenciesAsync(peer) > 0;
+            });
+        }
+
+        await leader.Consensus.RemoveNodeAsync("n3");
+
+        await leader.HoldsAsync("no series of n3", async () => !(await leader.GetAsync("metrics")).Text.Contains("peer=\"n3\""));
+        Assert.True(await LatenciesAsync("n2") > 0);
+
+        Task<double?> LatenciesAsync(string peer) =>
+            leader.MetricAsync($$"""replication_latency_seconds_count{group="stock",peer="{{peer}}"}""");
+    }
+
+    [Fact]
     public async Task A_listener_that_throws_does_not_stop_the_node()
     {
         await using var node = new ObservedNode("n1");
