@@ -9,7 +9,7 @@ namespace ReplicatedState.Runtime.Peers;
 internal sealed class HeardGreetings(NodeContext node, ClusterView view)
 {
     private const int OthersMax = 64;
-    private const int NewcomersMax = 64;
+    private const int KeptMax = 64;
     private const int WipedFreshMs = 10_000;
     private readonly Lock _gate = new();
     private readonly SortedDictionary<RaftId, Greeting> _heard = [];
@@ -23,15 +23,15 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
     private readonly Dictionary<string, (Greeting Greeting, long AtMs)> _wiped = new(StringComparer.Ordinal);
     private readonly Dictionary<string, RaftId> _newcomers = new(StringComparer.Ordinal);
 
-    /// <summary>The nodes whose first greeting named no cluster, the oldest first.</summary>
-    private readonly Queue<RaftId> _arrivals = [];
+    /// <summary>The keys of <see cref="_heard"/>, the oldest first.</summary>
+    private readonly List<RaftId> _arrivals = [];
 
     private int _changes;
 
     /// <summary>A counter that changes with every greeting that is remembered.</summary>
     public int Changes => Volatile.Read(ref _changes);
 
-    /// <summary>The latest greeting of every accepted node, except long gone newcomers, in the order of their ids.</summary>
+    /// <summary>The latest greeting of every accepted node, except those that are long gone, in the order of their ids.</summary>
     public IReadOnlyList<Greeting> Latest
     {
         get
@@ -144,8 +144,13 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
         PeerClaim? claim;
         lock (_gate)
         {
-            if (other.Cluster is null && !_heard.ContainsKey(other.Node))
-                NoteArrival(other.Node);
+            if (!_heard.ContainsKey(other.Node))
+            {
+                if (_arrivals.Count >= KeptMax)
+                    ForgetOldestGone();
+                _arrivals.Add(other.Node);
+            }
+
             (_heard[other.Node], _recordsThen[other.Node]) = (other, view.MemberOf(other.Node));
             if (other.Cluster is null)
                 _newcomers[other.Name] = other.Node;
@@ -199,28 +204,26 @@ internal sealed class HeardGreetings(NodeContext node, ClusterView view)
             _wiped[other.Name] = (other, node.Clock.MonotonicMs);
     }
 
-    /// <summary>A node that keeps restarting on an empty volume has another id each time.</summary>
-    private void NoteArrival(RaftId newcomer)
+    /// <summary>Each replaced member has another id, and so has each start of a newcomer on an empty volume.</summary>
+    private void ForgetOldestGone()
     {
-        _arrivals.Enqueue(newcomer);
-        if (_arrivals.Count <= NewcomersMax)
+        int at = _arrivals.FindIndex(IsGone);
+        if (at < 0)
             return;
-        RaftId oldest = _arrivals.Dequeue();
-        if (_heard[oldest].Cluster is not null || view.MemberOf(oldest) is not null || view.State.Removed.Contains(oldest))
-            return;
-        if (_claims[oldest].HasStreams)
-        {
-            _arrivals.Enqueue(oldest);
-            return;
-        }
-
-        _heard.Remove(oldest);
-        _recordsThen.Remove(oldest);
-        _claims.Remove(oldest);
-        _movedTo.Remove(oldest);
-        foreach (string name in _newcomers.Keys.Where(name => _newcomers[name] == oldest))
+        RaftId gone = _arrivals[at];
+        _arrivals.RemoveAt(at);
+        _heard.Remove(gone);
+        _recordsThen.Remove(gone);
+        _claims.Remove(gone);
+        _movedTo.Remove(gone);
+        _hearsay.Remove(gone);
+        foreach (string name in _newcomers.Keys.Where(name => _newcomers[name] == gone))
             _newcomers.Remove(name);
     }
+
+    /// <summary>A node with a cluster that isn't recorded as removed may be a member that this node's records lack.</summary>
+    private bool IsGone(RaftId other) =>
+        !_claims[other].HasStreams && view.MemberOf(other) is null && (_heard[other].Cluster is null || view.State.Removed.Contains(other));
 
     private void NoteHearsay(Greeting other)
     {

@@ -187,8 +187,10 @@ internal sealed class PeerUpkeep(
         int changes = handshake.Heard.Changes;
         if (changes == _seenChanges || cluster.Members.IsEmpty)
             return;
-        supervisor.WaitForDisk(() =>
-            addresses.Learn(handshake.Heard.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)), mayWrite: !space.IsLow));
+        supervisor.WaitForDisk(() => addresses.Learn(
+            handshake.Heard.Addresses.Where(heard => cluster.Members.ContainsKey(heard.Key)),
+            cluster.Removed.Contains,
+            mayWrite: !space.IsLow));
         _seenChanges = changes;
     }
 

@@ -1,5 +1,7 @@
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Administration;
 using ReplicatedState.Runtime.Peers;
+using ReplicatedState.Runtime.Tests.Administration;
 using ReplicatedState.Runtime.Tests.Node.Harness;
 using ReplicatedState.Runtime.Wire;
 
@@ -37,6 +39,21 @@ public sealed class HeardGreetingsTests
         ArriveAndGo(1000);
 
         Assert.All(kept, id => Assert.Contains(_heard.Latest, heard => heard.Node == id));
+    }
+
+    [Fact]
+    public void A_removed_member_is_forgotten()
+    {
+        TestNode follower = _cluster.Nodes.First(static node => !node.Leads());
+        RaftId id = follower.Running!.Status.Identity!.RaftId;
+        _heard.Remember(Newcomer(id) with { Cluster = Guid.AllBitsSet });
+        TestNode leader = _cluster.Leader;
+        MembershipSteps.Done(_cluster, leader.Administer(AdministrationAction.RemoveMember, follower.Name));
+        _cluster.RunUntil(() => leader.Running!.RunningParts.View.State.Removed.Contains(id));
+
+        ArriveAndGo(64);
+
+        Assert.DoesNotContain(_heard.Latest, heard => heard.Node == id);
     }
 
     private static Greeting Newcomer(RaftId id) => new(null, 0, id, "", $"pod-{id.Value}", "pod:1", "", 1, 1, [], []);

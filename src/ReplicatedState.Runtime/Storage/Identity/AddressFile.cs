@@ -24,11 +24,12 @@ internal sealed class AddressFile(IDisk disk, string path)
 
     /// <summary>
     /// Saves the new addresses of the members that were heard. On a full disk, they are kept in memory for the time being.
+    /// Removed members are left out of the next write.
     /// </summary>
-    public void Learn(IEnumerable<KeyValuePair<RaftId, string>> heard, bool mayWrite)
+    public void Learn(IEnumerable<KeyValuePair<RaftId, string>> heard, Func<RaftId, bool> isRemoved, bool mayWrite)
     {
         bool isNew = _isUnwritten;
-        var known = new SortedDictionary<RaftId, string>((SortedDictionary<RaftId, string>)Known);
+        var known = new SortedDictionary<RaftId, string>(Known.Where(member => !isRemoved(member.Key)).ToDictionary());
         foreach ((RaftId node, string address) in heard)
         {
             isNew |= known.GetValueOrDefault(node) != address;
