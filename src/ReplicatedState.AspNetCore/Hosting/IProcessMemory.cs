@@ -33,7 +33,7 @@ internal interface IProcessMemory
     /// <summary>Starts a full collection that runs beside the other threads, unless the application has turned those off.</summary>
     void CollectInBackground();
 
-    /// <summary>Gives back the native memory that was freed, which glibc keeps. Managed threads don't pause.</summary>
+    /// <summary>Gives back the native memory that was freed, which glibc keeps. Native allocations may wait for it.</summary>
     void TrimNativeHeap();
 
     /// <summary>Gives free memory back, while all managed threads pause. Returns the bytes by which the process shrank.</summary>
