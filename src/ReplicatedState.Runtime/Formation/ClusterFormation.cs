@@ -278,7 +278,8 @@ internal sealed class ClusterFormation(
         var entries = new Entry[Founding.EntriesMax];
         try
         {
-            int read = store.Read(GroupId.System, 1, entries, long.MaxValue);
+            int read = 0;
+            supervisor.WaitForDisk(() => read = store.Read(GroupId.System, 1, entries, long.MaxValue));
             int first = entries.Take(read).Count(static entry => entry.Term == Founding.Term);
             return first > 0 && ConfigurationCodec.Decode(entries[0].Payload.Span).IsVoter(member) ? entries.AsSpan(0, first) : [];
         }

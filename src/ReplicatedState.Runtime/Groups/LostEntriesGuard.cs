@@ -30,7 +30,7 @@ internal sealed class LostEntriesGuard(NodeContext node, ClusterView view, Distr
         Volatile.Write(ref _hasLostEntries, true);
         supervisor.Post(() =>
         {
-            files.KeepLostEntries(sentence);
+            supervisor.WaitForDisk(() => files.KeepLostEntries(sentence));
             if (_stopAtMs == long.MaxValue)
                 (_stopAtMs, _sentence) = (node.Clock.MonotonicMs + node.Options.Raft.ElectionTimeoutMinMs, sentence);
         });

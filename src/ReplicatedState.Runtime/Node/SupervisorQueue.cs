@@ -17,19 +17,25 @@ internal sealed class SupervisorQueue(IClock clock)
         set => Interlocked.Exchange(ref _nextLookMs, value); // a full fence: a check sees the changes whose request it overwrites
     }
 
-    /// <summary>Since when the supervisor works; <see cref="long.MaxValue"/> between its turns, and while it writes a file.</summary>
+    /// <summary>Since when the supervisor works; <see cref="long.MaxValue"/> between its turns, and while it waits for the disk.</summary>
     public long BusySinceMs
     {
         get => Volatile.Read(ref _busySinceMs);
         set => Volatile.Write(ref _busySinceMs, value);
     }
 
-    /// <summary>Writes a file within the supervisor's turn. A disk that hangs is no stall, because a restart wouldn't mend it.</summary>
-    public void WaitForDisk(Action write)
+    /// <summary>Uses the disk within the supervisor's turn. A disk that hangs is no stall, because a restart wouldn't mend it.</summary>
+    public void WaitForDisk(Action access)
     {
         BusySinceMs = long.MaxValue;
-        write();
-        BusySinceMs = clock.MonotonicMs;
+        try
+        {
+            access();
+        }
+        finally
+        {
+            BusySinceMs = clock.MonotonicMs;
+        }
     }
 
     /// <summary>Runs an action on the supervisor's thread.</summary>

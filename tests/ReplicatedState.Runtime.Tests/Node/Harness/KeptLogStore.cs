@@ -14,6 +14,8 @@ internal sealed class KeptLogStore : ILogStore
     /// <summary>Whether reads fail, as on a disk with a bad sector.</summary>
     public bool FailsOnRead { get; set; }
 
+    public Action? OnRead { get; set; }
+
     public long LastReadBytesMax { get; private set; }
 
     public int FailedReads { get; private set; }
@@ -91,6 +93,7 @@ internal sealed class KeptLogStore : ILogStore
 
     public int Read(GroupId group, ulong from, Span<Entry> into, long bytesMax)
     {
+        OnRead?.Invoke();
         LastReadBytesMax = bytesMax;
         if (!FailsOnRead)
             return _inner.Read(group, from, into, bytesMax);
