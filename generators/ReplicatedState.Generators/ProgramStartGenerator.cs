@@ -3,12 +3,9 @@ using ReplicatedState.Generators.Parsing;
 
 namespace ReplicatedState.Generators;
 
-/// <summary>
-/// Emits a module initializer into every program that hosts nodes. If the program doesn't start, it reports the reason in one sentence.
-/// </summary>
+/// <summary>Emits a module initializer into every program that hosts nodes, which prepares its process.</summary>
 /// <remarks>
-/// The initializer runs before the host reads the settings files. A call in AddReplicatedState would be too late for a file that isn't
-/// valid JSON.
+/// A call in AddReplicatedState would be too late to report a settings file that isn't valid JSON, or to configure the thread pool.
 /// </remarks>
 [Generator(LanguageNames.CSharp)]
 public sealed class ProgramStartGenerator : IIncrementalGenerator
@@ -21,7 +18,7 @@ public sealed class ProgramStartGenerator : IIncrementalGenerator
         internal static class ProgramStart
         {
             [global::System.Runtime.CompilerServices.ModuleInitializer]
-            internal static void Watch() => global::{{KnownNames.StartRefusal}}.Watch();
+            internal static void Prepare() => global::{{KnownNames.NodeProgram}}.Prepare();
         }
 
         """;
@@ -31,7 +28,7 @@ public sealed class ProgramStartGenerator : IIncrementalGenerator
     {
         IncrementalValueProvider<bool> hostsNodes = context.CompilationProvider.Select(static (compilation, _) =>
             compilation.Options.OutputKind is OutputKind.ConsoleApplication or OutputKind.WindowsApplication
-            && compilation.GetTypeByMetadataName(KnownNames.StartRefusal) is { DeclaredAccessibility: Accessibility.Public });
+            && compilation.GetTypeByMetadataName(KnownNames.NodeProgram) is { DeclaredAccessibility: Accessibility.Public });
 
         context.RegisterSourceOutput(hostsNodes, static (output, hosts) =>
         {

@@ -7,7 +7,7 @@ internal static class KnownNames
     public const string GeneratorName = "ReplicatedState.Generators";
 
     /// <summary>The class that reports why a program doesn't start. Programs that host nodes call it first.</summary>
-    public const string StartRefusal = "ReplicatedState.AspNetCore.Hosting.StartRefusal";
+    public const string NodeProgram = "ReplicatedState.AspNetCore.Hosting.NodeProgram";
 
     public const string MachineAttribute = "ReplicatedState.ReplicatedStateMachineAttribute";
     public const string CommandAttribute = "ReplicatedState.CommandAttribute";

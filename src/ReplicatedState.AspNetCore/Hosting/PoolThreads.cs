@@ -1,8 +1,18 @@
 namespace ReplicatedState.AspNetCore.Hosting;
 
-/// <summary>The size of .NET's thread pool, which starts as many threads as there are processors, and further ones slowly.</summary>
+/// <summary>Fits .NET's thread pool to a node with few processors.</summary>
 internal static class PoolThreads
 {
+    /// <summary>The pool reads it once, when it starts its first thread. Its environment variable takes precedence.</summary>
+    public const string SpinLimit = "System.Threading.ThreadPool.UnfairSemaphoreSpinLimit";
+
+    /// <summary>A thread that waits for work spins without yielding, and keeps a core from the thread that would bring the work.</summary>
+    public static void AvoidSpinning(int processors)
+    {
+        if (processors <= 3 && AppContext.GetData(SpinLimit) is null)
+            AppContext.SetData(SpinLimit, "0");
+    }
+
     /// <summary>ZoneTree's syncs and a backup's replay block a thread of the pool. Calls and gRPC's heartbeats need another one.</summary>
     public static void EnsureTwo()
     {

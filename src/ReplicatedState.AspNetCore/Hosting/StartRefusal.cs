@@ -8,7 +8,7 @@ namespace ReplicatedState.AspNetCore.Hosting;
 /// Ends the process with exit code 1 and one line of explanation if the node refuses to start and the program doesn't catch the exception.
 /// By default, the runtime would print a page of text and abort.
 /// </summary>
-/// <remarks>Generated code calls it before the program's first statement.</remarks>
+/// <remarks><see cref="NodeProgram"/> calls it before the program's first statement.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class StartRefusal
 {

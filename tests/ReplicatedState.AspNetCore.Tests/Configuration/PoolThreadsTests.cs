@@ -1,3 +1,4 @@
+using System.Reflection;
 using ReplicatedState.AspNetCore.Hosting;
 
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
@@ -18,5 +19,35 @@ public sealed class PoolThreadsTests
         ThreadPool.GetMinThreads(out int after, out _);
         ThreadPool.SetMinThreads(usual, completionPorts);
         Assert.Equal(expected, after);
+    }
+
+    [Theory]
+    [InlineData(2, null, "0")]
+    [InlineData(3, null, "0")]
+    [InlineData(4, null, null)]
+    [InlineData(2, "70", "70")]
+    public void The_pool_spins_only_with_enough_processors_or_as_the_application_says(int processors, string? configured, string? expected)
+    {
+        object? usual = AppContext.GetData(PoolThreads.SpinLimit);
+        AppContext.SetData(PoolThreads.SpinLimit, configured);
+
+        PoolThreads.AvoidSpinning(processors);
+
+        object? after = AppContext.GetData(PoolThreads.SpinLimit);
+        AppContext.SetData(PoolThreads.SpinLimit, usual);
+        Assert.Equal(expected, after);
+    }
+
+    /// <summary>The tests are such a program. Only a private field shows that the runtime knows the setting, and got it in time.</summary>
+    [Fact]
+    public void A_program_that_hosts_nodes_sets_the_limit_before_its_pool_starts()
+    {
+        Assert.SkipWhen(Environment.ProcessorCount > 3, "Needs DOTNET_PROCESSOR_COUNT=2.");
+
+        object semaphore = typeof(Thread).Assembly.GetType("System.Threading.PortableThreadPool+WorkerThread")!
+            .GetField("s_semaphore", BindingFlags.Static | BindingFlags.NonPublic)!.GetValue(null)!;
+
+        FieldInfo limit = semaphore.GetType().GetField("_maxSpinCount", BindingFlags.Instance | BindingFlags.NonPublic)!;
+        Assert.Equal((short)0, limit.GetValue(semaphore));
     }
 }
