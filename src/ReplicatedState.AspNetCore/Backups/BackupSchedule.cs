@@ -20,8 +20,6 @@ internal sealed partial class BackupSchedule(
     ILogger<BackupSchedule> logger,
     IBackupTarget? registered = null) : BackgroundService
 {
-    private const long LookMsMin = 250;
-    private const long LookMsMax = 5000;
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PatienceMin = TimeSpan.FromMinutes(30);
@@ -55,18 +53,18 @@ internal sealed partial class BackupSchedule(
 
     private long IntervalMs => (long)_options.Interval.TotalMilliseconds;
 
-    private long RepeatAtMs => clock.MonotonicMs + Math.Min(IntervalMs, RepeatMs);
+    private long PauseMs => Math.Min(IntervalMs, RepeatMs);
 
-    /// <summary>Each look wakes the thread pool of an idle node. Until a backup is due, only a step of the wall clock needs one.</summary>
-    private TimeSpan LookDelay => TimeSpan.FromMilliseconds(Math.Clamp(IntervalMs - (AgeMs ?? IntervalMs), LookMsMin, LookMsMax));
+    private long RepeatAtMs => clock.MonotonicMs + PauseMs;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        var looks = new BackupLooks();
         while (_target is not null && !stoppingToken.IsCancellationRequested)
         {
             try
             {
-                await Task.Delay(LookDelay, TimeProvider.System, stoppingToken).ConfigureAwait(false);
+                await Task.Delay(looks.NextDelay(IntervalMs - AgeMs, PauseMs), TimeProvider.System, stoppingToken).ConfigureAwait(false);
                 if (clock.MonotonicMs >= _retryAtMs && IsDue())
                     await AttemptAsync(_target, stoppingToken).ConfigureAwait(false);
             }
