@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using ReplicatedState.AspNetCore.Hosting;
 
 namespace ReplicatedState.AspNetCore.Tests.Configuration;
@@ -40,14 +42,27 @@ public sealed class PoolThreadsTests
 
     /// <summary>The tests are such a program. Only a private field shows that the runtime knows the setting, and got it in time.</summary>
     [Fact]
-    public void A_program_that_hosts_nodes_sets_the_limit_before_its_pool_starts()
+    public async Task A_program_that_hosts_nodes_sets_the_limit_before_its_pool_starts()
     {
-        Assert.SkipWhen(Environment.ProcessorCount > 3, "Needs DOTNET_PROCESSOR_COUNT=2.");
+        if (Environment.ProcessorCount > 3)
+        {
+            Assert.Contains("Total: 1, Errors: 0, Failed: 0, Skipped: 0", await RepeatWithTwoProcessorsAsync());
+            return;
+        }
 
         object semaphore = typeof(Thread).Assembly.GetType("System.Threading.PortableThreadPool+WorkerThread")!
             .GetField("s_semaphore", BindingFlags.Static | BindingFlags.NonPublic)!.GetValue(null)!;
 
         FieldInfo limit = semaphore.GetType().GetField("_maxSpinCount", BindingFlags.Instance | BindingFlags.NonPublic)!;
         Assert.Equal((short)0, limit.GetValue(semaphore));
+    }
+
+    private static async Task<string> RepeatWithTwoProcessorsAsync([CallerMemberName] string test = "")
+    {
+        string[] arguments = [typeof(PoolThreadsTests).Assembly.Location, "-noColor", "-method", $"{typeof(PoolThreadsTests)}.{test}"];
+        var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true };
+        start.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
+        using Process tests = Process.Start(start)!;
+        return await tests.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
     }
 }
