@@ -30,6 +30,7 @@ public interface IPeerLink : IDisposable
     bool TrySend(Lane lane, FrameBuffer frame);
 
     /// <summary>Ends the backoff of lanes that wait before they dial again, because the node has sent something. Never blocks.</summary>
+    /// <remarks>A node that refuses this one may keep sending, so a link should ignore repeated calls that open no lane.</remarks>
     void Encourage()
     {
     }

@@ -25,13 +25,17 @@ internal sealed partial class LaneSender : IDisposable
     private readonly Redial _redial;
     private readonly LoneBreaks _breaks;
     private readonly RecentReasons _loggedFailures = new();
+    private readonly LaneSender _control;
     private int? _frameSizeMax;
     private bool _isRefused;
+    private volatile bool _isUp;
     private long _openings;
 
-    public LaneSender(Lane lane, string address, NodeDialler node, IPeerDialler dialler, TransportSettings options, ILogger logger)
+    public LaneSender(
+        Lane lane, LaneSender? control, string address, NodeDialler node, IPeerDialler dialler, TransportSettings options, ILogger logger)
     {
         _lane = lane;
+        _control = control ?? this;
         _address = address;
         _node = node;
         _dialler = dialler;
@@ -40,16 +44,21 @@ internal sealed partial class LaneSender : IDisposable
         _logger = logger;
         _queue = new LaneQueue(options);
         _writer = new LaneWriter(lane, _queue, options);
-        _redial = new Redial(node, options, OpenAsync, OnDialFailed);
         _breaks = new LoneBreaks(options.ReconnectDelay, options.ReconnectDelayMax);
+
+        // The other lanes are useless without the control lane, and each of their attempts would cost both nodes a handshake.
+        _redial = new Redial(node, options, OpenAsync, OnDialFailed, awaitsReset: () => control is { _isUp: false });
+        control?.Opened += ResetBackoff;
     }
 
+    /// <summary>Raised when the lane is up after it was down.</summary>
+    public event Action? Opened;
+
     /// <summary>Keeps the lane open until disposed.</summary>
-    /// <param name="control">The control lane to the same peer, which may be this one.</param>
-    public void Start(LaneSender control)
+    public void Start()
     {
         using (DetachedFlow.Enter())
-            _ = RunAsync(control);
+            _ = RunAsync();
     }
 
     /// <summary>Queues a frame. Returns false if it was dropped.</summary>
@@ -65,7 +74,7 @@ internal sealed partial class LaneSender : IDisposable
         _queue.Close();
     }
 
-    private async Task RunAsync(LaneSender control)
+    private async Task RunAsync()
     {
         Exception? unexpected = null;
         while (!_stop.IsCancellationRequested)
@@ -76,7 +85,7 @@ internal sealed partial class LaneSender : IDisposable
                 if (unexpected is not null)
                     await RecoverAsync(unexpected).ConfigureAwait(false);
                 unexpected = null;
-                await RunOnceAsync(control).ConfigureAwait(false);
+                await RunOnceAsync().ConfigureAwait(false);
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -105,13 +114,15 @@ internal sealed partial class LaneSender : IDisposable
     }
 
     /// <summary>Opens the lane, and serves it until it is down.</summary>
-    private async Task RunOnceAsync(LaneSender control)
+    private async Task RunOnceAsync()
     {
         IDialledStream stream = await _redial.DialAsync(_stop.Token).ConfigureAwait(false);
         long openedAt = _time.GetTimestamp();
         Interlocked.Increment(ref _openings);
         LogUp(_logger, Level, _lane, _address, stream.Transport);
         _loggedFailures.Clear();
+        _isUp = true;
+        Opened?.Invoke();
         (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
         while (end.Next is { } next)
         {
@@ -120,12 +131,13 @@ internal sealed partial class LaneSender : IDisposable
             end = await ServeAsync(stream = next).ConfigureAwait(false);
         }
 
+        _isUp = false;
         _stop.Token.ThrowIfCancellationRequested();
         _dialler.OnDisconnected(_lane);
         LogDown(_logger, Level, _lane, _address, end.Reason);
 
         // Without this delay, a peer that accepts a stream and closes it at once would be dialled in a tight loop.
-        TimeSpan pause = _breaks.Add(_time.GetElapsedTime(openedAt), Volatile.Read(ref control._openings));
+        TimeSpan pause = _breaks.Add(_time.GetElapsedTime(openedAt), Volatile.Read(ref _control._openings));
         if (_breaks.Count == LoneBreaks.Reported)
             LogBreaking(_logger, _lane, _address, end.Reason);
         await Task.Delay(pause, _time, _stop.Token).ConfigureAwait(false);

@@ -12,17 +12,23 @@ internal sealed class PeerLink : IIndependentLanes
 {
     private readonly NodeDialler[] _nodes;
     private readonly LaneSender[] _lanes;
+    private readonly FruitlessGreetings _greetings;
 
     public PeerLink(string address, IPeerDialler dialler, TransportSettings options, ILogger logger)
     {
         Address = address;
-        NodeDialler control = Node();
-        _nodes = [control, options.EnableMultiplexing ? control : Node(), Node()];
-        _lanes = [.. _nodes.Select((node, lane) => new LaneSender((Lane)lane, address, node, dialler, options, logger))];
-        foreach (LaneSender lane in dialler.IsProbe ? [_lanes[(int)Lane.Control]] : _lanes)
-            lane.Start(_lanes[(int)Lane.Control]);
+        NodeDialler first = Node();
+        _nodes = [first, options.EnableMultiplexing ? first : Node(), Node()];
+        _greetings = new FruitlessGreetings(options.ReconnectDelayMax, options.Connections.Time);
+        LaneSender control = Sender(Lane.Control, null);
+        control.Opened += _greetings.Clear;
+        _lanes = [control, Sender(Lane.Bulk, control), Sender(Lane.Snapshot, control)];
+        foreach (LaneSender lane in dialler.IsProbe ? [control] : _lanes)
+            lane.Start();
 
         NodeDialler Node() => new(address, options.Connections, logger);
+
+        LaneSender Sender(Lane lane, LaneSender? after) => new(lane, after, address, _nodes[(int)lane], dialler, options, logger);
     }
 
     public string Address { get; }
@@ -31,6 +37,8 @@ internal sealed class PeerLink : IIndependentLanes
 
     public void Encourage()
     {
+        if (!_greetings.TryAdd())
+            return;
         foreach (LaneSender lane in _lanes)
             lane.ResetBackoff();
     }

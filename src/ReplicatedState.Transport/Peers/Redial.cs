@@ -17,6 +17,7 @@ internal sealed class Redial
     private readonly TimeProvider _time;
     private readonly Func<CancellationToken, ValueTask<IDialledStream>> _open;
     private readonly Action<Exception> _onFailure;
+    private readonly Func<bool> _awaitsReset;
     private readonly ResiliencePipeline _attempts;
     private readonly Lock _gate = new();
     private CancellationTokenSource? _dial;
@@ -24,13 +25,23 @@ internal sealed class Redial
     private bool _isWaiting;
     private bool _wasSilent;
 
+    /// <param name="node">The connection that the attempts use.</param>
+    /// <param name="options">The delays and the time limit.</param>
+    /// <param name="open">Makes one attempt.</param>
+    /// <param name="onFailure">Learns of a failed attempt.</param>
+    /// <param name="awaitsReset">Whether the attempt after a failed one waits for <see cref="Reset"/>.</param>
     public Redial(
-        NodeDialler node, TransportSettings options, Func<CancellationToken, ValueTask<IDialledStream>> open, Action<Exception> onFailure)
+        NodeDialler node,
+        TransportSettings options,
+        Func<CancellationToken, ValueTask<IDialledStream>> open,
+        Action<Exception> onFailure,
+        Func<bool> awaitsReset)
     {
         _node = node;
         _time = options.Connections.Time;
         _open = open;
         _onFailure = onFailure;
+        _awaitsReset = awaitsReset;
         _attempts = new ResiliencePipelineBuilder { TimeProvider = _time }
             .AddRetry(new RetryStrategyOptions
             {
@@ -39,12 +50,7 @@ internal sealed class Redial
                 UseJitter = true,
                 Delay = options.ReconnectDelay,
                 MaxDelay = options.ReconnectDelayMax,
-                OnRetry = args =>
-                {
-                    if (args.Outcome.Exception is { } failure)
-                        OnFailed(failure);
-                    return ValueTask.CompletedTask;
-                },
+                OnRetry = args => OnFailedAsync(args.Outcome.Exception!, args.Context.CancellationToken),
             })
             .AddTimeout(options.Timeout)
             .Build();
@@ -98,12 +104,16 @@ internal sealed class Redial
         return _open(cancellation);
     }
 
-    private void OnFailed(Exception failure)
+    private async ValueTask OnFailedAsync(Exception failure, CancellationToken reset)
     {
         // The connection may lead to another node, whose address the name had for a while.
         _node.CloseIfUnused();
         lock (_gate)
             (_isWaiting, _wasSilent) = (true, _time.GetElapsedTime(_attemptBegan) >= SilentAttempt);
         _onFailure(failure);
+
+        // Asked only when Reset counts, so that none is missed.
+        if (_awaitsReset())
+            await Task.Delay(Timeout.InfiniteTimeSpan, _time, reset).ConfigureAwait(false);
     }
 }

@@ -128,7 +128,7 @@ public abstract class ReconnectTests(bool isTcp) : EveryTransport(isTcp)
         var unanswered = new List<Socket>();
         await AcceptUntilAsync(3, TimeSpan.Zero);
         time.Advance(patience);
-        await AcceptUntilAsync(6, TimeSpan.FromMilliseconds(100));
+        await AcceptUntilAsync(4, TimeSpan.FromMilliseconds(100));
         silent.Stop();
         await using NodeHost peer = await StartAsync(port: port);
         peer.Transport.Start(new RecordingReceiver());
