@@ -2,7 +2,7 @@ using System.Globalization;
 using ReplicatedState.AspNetCore.Hosting;
 using ReplicatedState.Benchmarks;
 
-// The other systems gain as much from this setting, so the ratios would favour this project without it.
+// DotNext gains as much from this setting, so the ratios would favour this project without it.
 PoolThreads.AvoidSpinning(Environment.ProcessorCount);
 if (args is not [_, _, _, _, var directory, "dotnext" or "kommander" or "bare" or "unreplicated"])
 {
