@@ -174,7 +174,7 @@ internal sealed partial class DiscoveryLoops(
         string reason = failure is TimeoutRejectedException or OperationCanceledException
             ? "the provider didn't answer in time"
             : failure.Message.TrimEnd('.');
-        RecentReasons logged = _failures.GetValueOrDefault(call).Logged ?? new RecentReasons();
+        RecentReasons logged = _failures.GetValueOrDefault(call).Logged ?? new RecentReasons(time);
         _failures[call] = (reason, logged);
 
         // Each retry goes to the provider's next server, which the reason names.

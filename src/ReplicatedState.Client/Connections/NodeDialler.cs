@@ -42,6 +42,16 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
             ? known.OpenAsync(address, settings, name, headers, greeting, cancellation)
             : DialAsync(name, headers, greeting, mayFallBack, cancellation);
 
+    /// <summary>Opens a stream over gRPC without offers, because the announced transport doesn't pass.</summary>
+    public async Task<IDialledStream> FallBackAsync(
+        StreamName name, Metadata headers, IOutgoingMessage? greeting, CancellationToken cancellation)
+    {
+        Volatile.Write(ref _unanswered, null);
+        GrpcDialledStream fallback = await GrpcDialledStream.OpenAsync(_grpc, name, headers, greeting, cancellation).ConfigureAwait(false);
+        HasAnswered = fallback.IsFallback = true;
+        return fallback;
+    }
+
     /// <summary>Makes the next stream resolve the name again, unless a stream still uses the connection.</summary>
     public void CloseIfUnused() => _grpc.CloseIfUnused();
 
@@ -84,8 +94,7 @@ internal sealed partial class NodeDialler(string address, ConnectionSettings set
 
         if (!mayFallBack)
             throw new RpcException(new Status(StatusCode.Unavailable, $"{upgrade!.Name} doesn't pass", failure));
-        GrpcDialledStream fallback = await GrpcDialledStream.OpenAsync(_grpc, name, headers, greeting, cancellation).ConfigureAwait(false);
-        HasAnswered = fallback.IsFallback = true;
+        IDialledStream fallback = await FallBackAsync(name, headers, greeting, cancellation).ConfigureAwait(false);
         if (!Interlocked.Exchange(ref _hasWarned, true))
             LogFallback(logger, address, upgrade!.Name, failure is null ? "no answer" : ConnectionFailure.Reason(failure));
         return fallback;

@@ -24,11 +24,12 @@ internal sealed partial class LaneSender : IDisposable
     private readonly ILogger _logger;
     private readonly Redial _redial;
     private readonly LoneBreaks _breaks;
-    private readonly RecentReasons _loggedFailures = new();
+    private readonly RecentReasons _loggedFailures;
     private readonly LaneSender _control;
     private int? _frameSizeMax;
     private bool _isRefused;
     private volatile bool _isUp;
+    private volatile bool _hasFallenBack;
     private long _openings;
 
     public LaneSender(
@@ -42,6 +43,7 @@ internal sealed partial class LaneSender : IDisposable
         _options = options;
         _time = options.Connections.Time;
         _logger = logger;
+        _loggedFailures = new RecentReasons(_time);
         _queue = new LaneQueue(options);
         _writer = new LaneWriter(lane, _queue, options);
         _breaks = new LoneBreaks(options.ReconnectDelay, options.ReconnectDelayMax);
@@ -121,17 +123,18 @@ internal sealed partial class LaneSender : IDisposable
         Interlocked.Increment(ref _openings);
         LogUp(_logger, Level, _lane, _address, stream.Transport);
         _loggedFailures.Clear();
-        _isUp = true;
+        (_hasFallenBack, _isUp) = (stream.IsFallback, true);
         Opened?.Invoke();
         (IDialledStream? Next, string Reason) end = await ServeAsync(stream).ConfigureAwait(false);
         while (end.Next is { } next)
         {
             if (next.Transport != stream.Transport)
                 LogUp(_logger, Level, _lane, _address, next.Transport);
+            _hasFallenBack = next.IsFallback;
             end = await ServeAsync(stream = next).ConfigureAwait(false);
         }
 
-        _isUp = false;
+        _hasFallenBack = _isUp = false;
         _stop.Token.ThrowIfCancellationRequested();
         _dialler.OnDisconnected(_lane);
         LogDown(_logger, Level, _lane, _address, end.Reason);
@@ -165,9 +168,13 @@ internal sealed partial class LaneSender : IDisposable
         FrameBuffer frame = FrameBuffer.Rent();
         _dialler.WriteHello(_lane, frame);
         hello.Add(frame);
-        IDialledStream stream = present is null
-            ? await _node.OpenAsync(LaneNames.Of(_lane), headers, hello, cancellation).ConfigureAwait(false)
-            : await _node.RenewAsync(present, LaneNames.Of(_lane), headers, hello, mayFallBack, cancellation).ConfigureAwait(false);
+        StreamName name = LaneNames.Of(_lane);
+
+        // The peer counts as connected while the control lane is up, so this lane doesn't wait for a transport that has just failed.
+        Task<IDialledStream> opening = present is not null ? _node.RenewAsync(present, name, headers, hello, mayFallBack, cancellation)
+            : _control._hasFallenBack ? _node.FallBackAsync(name, headers, hello, cancellation)
+            : _node.OpenAsync(name, headers, hello, cancellation);
+        IDialledStream stream = await opening.ConfigureAwait(false);
         hello.Clear();
         try
         {

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Tcp;
@@ -69,16 +70,7 @@ public sealed class TcpUpgradeTests
         await using NodeHost host = await NodeHost.StartAsync(
             configure: options => options.ReconnectDelay = options.ReconnectDelayMax = TimeSpan.FromMilliseconds(10),
             isTcp: true,
-            listen: endpoint => endpoint.Use(next => async connection =>
-            {
-                ReadResult first = await connection.Transport.Input.ReadAsync();
-                bool passes = first.Buffer.FirstSpan.StartsWith("PRI"u8) || Volatile.Read(ref passesTcp);
-                connection.Transport.Input.AdvanceTo(first.Buffer.Start);
-                if (passes)
-                    await next(connection);
-                else
-                    Interlocked.Increment(ref refused);
-            }));
+            listen: Proxy(() => Volatile.Read(ref passesTcp), () => Interlocked.Increment(ref refused)));
         var receiver = new RecordingReceiver();
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
@@ -92,6 +84,35 @@ public sealed class TcpUpgradeTests
 
         await host.LoggedAsync("is up (TCP)", times: 3);
         Assert.Empty(dialler.Disconnects);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Lanes_that_waited_for_the_control_lane_follow_it_to_gRPC_without_trying_TCP(bool multiplexes)
+    {
+        const int TriesOfDial = 2;
+        int refused = 0;
+        await using NodeHost host = await NodeHost.StartAsync(
+            configure: options =>
+            {
+                options.EnableMultiplexing = multiplexes;
+                options.ReconnectDelay = TimeSpan.FromMilliseconds(50);
+                options.Timeout = options.ReconnectDelayMax = TimeSpan.FromHours(1);
+            },
+            isTcp: true,
+            listen: Proxy(static () => false, () => Interlocked.Increment(ref refused)));
+        var receiver = new RecordingReceiver { Accepts = false };
+        host.Transport.Start(receiver);
+        var dialler = new RecordingDialler();
+        using IPeerLink link = host.Transport.Connect(host.Address, dialler);
+        await host.LoggedAsync("can't be opened", times: 3);
+
+        receiver.Accepts = true;
+        await host.LoggedAsync("is up (gRPC)", times: 3);
+
+        int dialsOfControl = dialler.Welcomes.Count(static welcome => welcome.Lane == Lane.Control);
+        Assert.Equal(TriesOfDial * (dialsOfControl + 2), Volatile.Read(ref refused));
     }
 
     [Fact]
@@ -163,4 +184,16 @@ public sealed class TcpUpgradeTests
         await host.LoggedAsync("is up (TCP)", times: 3);
         await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "one connection for each lane is left");
     }
+
+    /// <summary>Passes HTTP/2 always, and closes other connections while TCP doesn't pass.</summary>
+    private static Action<ListenOptions> Proxy(Func<bool> passesTcp, Action onRefused) => port => port.Use(next => async connection =>
+    {
+        ReadResult first = await connection.Transport.Input.ReadAsync();
+        bool passes = first.Buffer.FirstSpan.StartsWith("PRI"u8) || passesTcp();
+        connection.Transport.Input.AdvanceTo(first.Buffer.Start);
+        if (passes)
+            await next(connection);
+        else
+            onRefused();
+    });
 }
