@@ -9,6 +9,7 @@ if (args.Length < 5)
     return 2;
 }
 
+const double StolenMax = 0.05;
 int rounds = int.Parse(args[0], CultureInfo.InvariantCulture);
 var duration = TimeSpan.FromSeconds(double.Parse(args[1], CultureInfo.InvariantCulture));
 var turn = TimeSpan.FromSeconds(0.5);
@@ -32,15 +33,19 @@ foreach (Cluster cluster in clusters)
 foreach (Cluster cluster in clusters)
 {
     // The first step also writes every key.
+    var stolen = new StolenTime();
     await WarmUpAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(7));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
         await WarmUpAsync(cluster, step, TimeSpan.FromSeconds(2));
     await cluster.CheckFollowersAsync();
+    if (stolen.Share is > StolenMax and var share)
+        Console.Error.WriteLine($"WARNING: the host took {100 * share:F0} % of the cores. The figures will be low and unsteady.");
 }
 
 for (int round = 1; round <= rounds; round++)
 {
     var loads = new List<(Step Step, Cluster Cluster, Load Load)>();
+    var stolen = new StolenTime();
     double syncUs = await DiskFloor.MeasureAsync(args[3]);
     foreach (Step step in steps)
     {
@@ -57,7 +62,9 @@ for (int round = 1; round <= rounds; round++)
     }
 
     double? roundTripUs = 1e6 / loads.Find(found => found is { Step.Clients: 1, Cluster.Name: "unreplicated" }).Load?.PerSecond;
-    Console.Error.WriteLine($"round {round} of {rounds}: a sync takes {syncUs:F0} µs, a round trip {roundTripUs:F0} µs");
+    string trip = roundTripUs is null ? "" : $", a round trip {roundTripUs:F0} µs";
+    Console.Error.WriteLine(
+        $"round {round} of {rounds}: a sync takes {syncUs:F0} µs{trip}, and the host took {100 * stolen.Share:F0} % of the cores");
     foreach ((Step step, Cluster cluster, Load load) in loads)
     {
         if (step is { Operation: Operation.Linearizable, Clients: 16 })
