@@ -129,7 +129,11 @@ internal sealed partial class LaneSender : IDisposable
         while (end.Next is { } next)
         {
             if (next.Transport != stream.Transport)
+            {
                 LogUp(_logger, Level, _lane, _address, next.Transport);
+                _node.CloseIfUnused(); // or a connection that the lane has left would be pinged until its idle timeout
+            }
+
             _hasFallenBack = next.IsFallback;
             end = await ServeAsync(stream = next).ConfigureAwait(false);
         }

@@ -65,12 +65,13 @@ public sealed class TcpUpgradeTests
     [Fact]
     public async Task Lanes_that_fell_back_to_gRPC_return_to_TCP_without_going_down_or_repeating_the_warning()
     {
-        int refused = 0;
+        int refused = 0, open = 0;
         bool passesTcp = false;
         await using NodeHost host = await NodeHost.StartAsync(
             configure: options => options.ReconnectDelay = options.ReconnectDelayMax = TimeSpan.FromMilliseconds(10),
             isTcp: true,
-            listen: Proxy(() => Volatile.Read(ref passesTcp), () => Interlocked.Increment(ref refused)));
+            listen: Proxy(() => Volatile.Read(ref passesTcp), () => Interlocked.Increment(ref refused))
+                + Counter(change => Interlocked.Add(ref open, change)));
         var receiver = new RecordingReceiver();
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
@@ -84,6 +85,7 @@ public sealed class TcpUpgradeTests
 
         await host.LoggedAsync("is up (TCP)", times: 3);
         Assert.Empty(dialler.Disconnects);
+        await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "the gRPC connections are closed");
     }
 
     [Theory]
@@ -171,12 +173,7 @@ public sealed class TcpUpgradeTests
                 RemoteCertificateValidationCallback = (_, presented, _, _) => certificate.Equals(presented),
             },
             isTcp: true,
-            listen: endpoint => endpoint.UseHttps(certificate).Use(next => async connection =>
-            {
-                Interlocked.Increment(ref open);
-                await next(connection);
-                Interlocked.Decrement(ref open);
-            }));
+            listen: endpoint => Counter(change => Interlocked.Add(ref open, change))(endpoint.UseHttps(certificate)));
         host.Transport.Start(new RecordingReceiver());
 
         using IPeerLink link = host.Transport.Connect(host.Address, new RecordingDialler());
@@ -184,6 +181,14 @@ public sealed class TcpUpgradeTests
         await host.LoggedAsync("is up (TCP)", times: 3);
         await Wait.UntilAsync(() => Volatile.Read(ref open) == 3, "one connection for each lane is left");
     }
+
+    /// <summary>Reports each change of the number of open connections.</summary>
+    private static Action<ListenOptions> Counter(Action<int> onChange) => port => port.Use(next => async connection =>
+    {
+        onChange(1);
+        await next(connection);
+        onChange(-1);
+    });
 
     /// <summary>Passes HTTP/2 always, and closes other connections while TCP doesn't pass.</summary>
     private static Action<ListenOptions> Proxy(Func<bool> passesTcp, Action onRefused) => port => port.Use(next => async connection =>
