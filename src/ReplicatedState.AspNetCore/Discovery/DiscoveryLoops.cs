@@ -17,6 +17,7 @@ internal sealed partial class DiscoveryLoops(
     private const int AddressesMax = 256;
 
     private const string Registration = "registration";
+    private const string Deregistration = "deregistration";
     private const string LookUp = "look-up";
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan UrgentInterval = TimeSpan.FromSeconds(1);
@@ -41,7 +42,7 @@ internal sealed partial class DiscoveryLoops(
         }
         catch (Exception failure)
         {
-            Failed("deregistration", failure);
+            Failed(Deregistration, failure);
         }
     }
 
@@ -174,6 +175,8 @@ internal sealed partial class DiscoveryLoops(
         string reason = failure is TimeoutRejectedException or OperationCanceledException
             ? "the provider didn't answer in time"
             : failure.Message.TrimEnd('.');
+        if ((call is Registration or Deregistration ? _registrations : _lookUps).IsBlocked)
+            reason += "; a call blocks its thread, and the next one waits for it";
         RecentReasons logged = _failures.GetValueOrDefault(call).Logged ?? new RecentReasons(time);
         _failures[call] = (reason, logged);
 

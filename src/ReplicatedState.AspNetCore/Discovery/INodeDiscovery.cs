@@ -7,6 +7,7 @@ namespace ReplicatedState.AspNetCore;
 /// <remarks>
 /// The node logs exceptions and retries. It calls <see cref="FindAsync"/> and <see cref="WaitForChangeAsync"/> in turn;
 /// <see cref="RegisterAsync"/> may run at the same time as either. The node doesn't wait for the task of a call that it has cancelled.
+/// But if a method blocks its thread before it returns its task, the next look-up or registration waits for that.
 /// Messages name the provider by its <see cref="object.ToString"/>, without the members that a record prints.
 /// </remarks>
 public interface INodeDiscovery

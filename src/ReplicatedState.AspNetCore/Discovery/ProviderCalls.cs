@@ -9,6 +9,9 @@ internal sealed class ProviderCalls
 {
     private Task _begun = Task.CompletedTask;
 
+    /// <summary>Whether the last call hasn't returned its task yet.</summary>
+    public bool IsBlocked => !_begun.IsCompleted;
+
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)
     {
         Task<T>? result = null;

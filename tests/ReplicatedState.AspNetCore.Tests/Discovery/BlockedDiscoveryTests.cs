@@ -16,7 +16,7 @@ public sealed class BlockedDiscoveryTests : IDisposable
         trio.Nodes[0].Discovery = new Blocking(_mount, blocksRegistration: false);
         await trio.StartAsync(DiscoveredTrio.Hosts[..1]);
 
-        await trio.LogsAsync("the look-up failed: the provider didn't answer in time");
+        await trio.LogsAsync("the look-up failed: the provider didn't answer in time; a call blocks its thread");
         _mount.Set();
         await trio.LogsAsync("the look-up works again");
     }
