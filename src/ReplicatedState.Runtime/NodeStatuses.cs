@@ -42,7 +42,7 @@ internal static class NodeStatuses
             parts.Storage.Syncs,
             parts.Storage.Operations)
         {
-            LowSpace = parts.Space.Refusal,
+            LowSpace = parts.Space.PresentLack,
             IsDrained = node.IsDrained,
             WaitReason = parts.Supervisor.WaitReason,
             IsSuperseded = parts.Supervisor.Superseded is not null,

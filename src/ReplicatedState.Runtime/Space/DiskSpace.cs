@@ -20,6 +20,9 @@ internal sealed class DiskSpace
         set => Volatile.Write(ref _refusal, value);
     }
 
+    /// <summary><see cref="Refusal"/> with the free bytes. Peers don't get this, because they would log each change.</summary>
+    public string? PresentLack => Refusal is { } refusal ? IsOverQuota ? refusal : $"{refusal} At present, {FreeBytes} are free." : null;
+
     /// <summary>The free bytes when they were last checked; the largest number if they aren't checked.</summary>
     public long FreeBytes
     {

@@ -54,7 +54,7 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         }
         catch (Exception failure)
         {
-            node.Fail($"The check of the free space failed, so the node stops: {failure.Message}", failure);
+            node.Fail($"The check of the free space failed: {failure.Message}", failure);
         }
 
         return false;
@@ -87,7 +87,7 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
             return;
         }
 
-        if (free < marks.LowBytes)
+        if (free < (space.IsLow ? marks.ResumeBytes : marks.LowBytes))
             OnLow(free, marks);
         else if (free >= marks.ResumeBytes)
             OnEnough(free, marks);
@@ -97,15 +97,18 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
 
     private void OnLow(long free, in SpaceMarks marks)
     {
-        if (space.IsLow)
-            return;
+        bool wasLow = space.IsLow;
+        space.FreeBytes = free;
+
         // Refuse writes first, so that the space of the reserve is left for votes, snapshots and compaction.
         space.Refusal =
-            $"Node {node.Options.Name} takes no writes: {free} bytes are free on the device of {directory.Path}, "
-            + $"less than {marks.LowBytes} (storage.low_space). Make room; it resumes when {marks.ResumeBytes} are free.";
+            $"Node {node.Options.Name} takes no writes: the free space on the device of {directory.Path} fell below "
+            + $"{marks.LowBytes} bytes (storage.low_space). Make room; it resumes when {marks.ResumeBytes} are free.";
+        if (wasLow)
+            return;
+        string lack = space.PresentLack!;
         long freed = _reserve.GiveUp();
-        node.Log.SpaceLow(
-            freed == 0 ? space.Refusal : $"{space.Refusal} The reserve of {freed} bytes is given up for votes, snapshots and compaction.");
+        node.Log.SpaceLow(freed == 0 ? lack : $"{lack} The reserve of {freed} bytes is given up for votes, snapshots and compaction.");
     }
 
     private void OnEnough(long free, in SpaceMarks marks)

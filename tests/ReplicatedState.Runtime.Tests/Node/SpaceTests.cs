@@ -26,13 +26,16 @@ public sealed class SpaceTests
         TestCall read = node.Query(Tally.TotalOf("a"));
         cluster.RunUntil(() => write.IsComplete && read.IsComplete);
         Assert.Equal(ReplyStatus.Overloaded, write.Status);
-        Assert.Contains(
-            "999 bytes are free on the device of /data, less than 1000 (storage.low_space)", write.Message, StringComparison.Ordinal);
-        Assert.Equal(write.Message, node.Running!.Status.LowSpace);
+        Assert.EndsWith(
+            "/data fell below 1000 bytes (storage.low_space). Make room; it resumes when 1500 are free.",
+            write.Message,
+            StringComparison.Ordinal);
+        Assert.Equal($"{write.Message} At present, 999 are free.", node.Running!.Status.LowSpace);
         Assert.Equal(ReplyStatus.Ok, read.Status);
         node.Space.Free = 1499;
         cluster.RunFor(3000);
         Assert.True(node.Running!.Status.IsSpaceLow);
+        Assert.Equal($"{write.Message} At present, 1499 are free.", node.Running!.Status.LowSpace);
         node.Space.Free = 1500;
         cluster.RunUntil(() => !node.Running!.Status.IsSpaceLow);
         TestCall again = node.Command(Tally.Add("a", 1));

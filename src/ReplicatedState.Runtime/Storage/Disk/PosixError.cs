@@ -48,7 +48,7 @@ internal static class PosixError
 
     private static string WayOut(int errno) => errno switch
     {
-        NoSpace => " The disk is full: free space and restart the node.",
+        NoSpace => " The disk is full: free space and restart the node. If bytes are free, check the inodes (df -i).",
         Io =>
             " The device failed, and what it holds of the last writes is unknown: check or replace it, then restart the node; "
             + "it refuses to start if acknowledged data is gone.",
