@@ -74,7 +74,7 @@ internal sealed class Supervisor(
         }
         catch (Exception failure)
         {
-            node.Fail($"The supervisor failed, so the node stops: {failure.Message}", failure);
+            node.Fail($"The supervisor failed: {failure.Message}", failure);
             return false;
         }
         finally

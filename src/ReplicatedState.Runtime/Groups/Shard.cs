@@ -273,7 +273,7 @@ internal sealed class Shard : ISpinningActor, IHandoffActor
                 OutOfMemoryException => "Give the process more memory, or lower advanced.max_memory_usage.",
                 _ => "Report this with the log.",
             };
-            _node.Fail($"A shard failed, so the node stops: {failure.Message} {advice} A restart replays the durable entries.", failure);
+            _node.Fail($"A shard failed: {failure.Message} {advice} A restart replays the durable entries.", failure);
             return true;
         }
     }

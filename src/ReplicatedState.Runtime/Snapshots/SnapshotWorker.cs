@@ -139,7 +139,7 @@ internal sealed class SnapshotWorker : IActor
         catch (Exception failure)
         {
             _node.Fail(
-                $"A snapshot or the record of a quarantine could not be read or written, so the node stops: {failure.Message}", failure);
+                $"A snapshot or the record of a quarantine could not be read or written: {failure.Message}", failure);
             return false;
         }
     }

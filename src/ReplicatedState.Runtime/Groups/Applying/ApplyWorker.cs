@@ -55,7 +55,7 @@ internal sealed class ApplyWorker : IActor
         catch (Exception failure)
         {
             _node.Fail(
-                $"Work on the machine of group {_group?.Id} ('{_group?.Name}') failed, so the node stops: {failure.Message}", failure);
+                $"Work on the machine of group {_group?.Id} ('{_group?.Name}') failed: {failure.Message}", failure);
             return false;
         }
     }
