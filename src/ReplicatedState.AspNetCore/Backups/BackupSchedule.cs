@@ -20,7 +20,6 @@ internal sealed partial class BackupSchedule(
     ILogger<BackupSchedule> logger,
     IBackupTarget? registered = null) : BackgroundService
 {
-    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CleanUpTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan PatienceMin = TimeSpan.FromMinutes(30);
 
@@ -32,6 +31,7 @@ internal sealed partial class BackupSchedule(
 
     private volatile BackupSummary? _newest;
     private volatile bool _isFailing;
+    private volatile string _step = "";
     private BackupCatalog? _catalog;
     private long? _dueSinceMs;
     private long _listAtMs;
@@ -50,6 +50,9 @@ internal sealed partial class BackupSchedule(
 
     /// <summary>The pause after a failure, unless the interval is shorter.</summary>
     internal long RepeatMs { get; set; } = 60_000;
+
+    /// <summary>How often a long attempt is logged.</summary>
+    internal TimeSpan ProgressInterval { get; set; } = TimeSpan.FromSeconds(30);
 
     private long IntervalMs => (long)_options.Interval.TotalMilliseconds;
 
@@ -76,7 +79,7 @@ internal sealed partial class BackupSchedule(
             {
                 // A target may throw anything, and no backup is worth the end of the application.
                 (_isFailing, _retryAtMs) = (true, RepeatAtMs);
-                LogFailed(failure.Message);
+                LogFailed(failure.Message.TrimEnd().TrimEnd('.'));
             }
         }
     }
@@ -100,7 +103,7 @@ internal sealed partial class BackupSchedule(
         if (!look.IsCompleted && !stoppingToken.IsCancellationRequested)
         {
             _isFailing = true;
-            LogFailed($"It hasn't ended within {Patience.TotalMinutes:0.#} minutes, and is cancelled. Does the target hang?");
+            LogFailed($"It hasn't ended within {Patience.TotalMinutes:0.#} minutes, and is cancelled. The target may hang");
             Patience = Doubled(Patience);
         }
 
@@ -124,7 +127,9 @@ internal sealed partial class BackupSchedule(
             && BackupTurn.HasCome(BackupTurn.DelayOf(status), IntervalMs, clock.MonotonicMs - _dueSinceMs.Value, AgeMs);
         if (!hasTurn && clock.MonotonicMs < _listAtMs)
             return;
-        _listAtMs = RepeatAtMs;
+        (_listAtMs, _step) = (RepeatAtMs, "listing the backups");
+        using ITimer progress = TimeProvider.System.CreateTimer(
+            _ => LogUnderWay(_step, (clock.MonotonicMs - beganMs) / 1000), null, ProgressInterval, ProgressInterval);
         BackupCatalog catalog = _catalog ??= new BackupCatalog(target);
         List<ListedBackup> own =
             [.. (await catalog.ListAsync(cancellationToken).ConfigureAwait(false)).Where(backup => backup.Summary?.Cluster == guid)];
@@ -174,20 +179,19 @@ internal sealed partial class BackupSchedule(
     private async Task<ListedBackup> SaveAsync(IBackupTarget target, BackupCatalog catalog, CancellationToken cancellationToken)
     {
         long beganMs = clock.MonotonicMs;
-        string step = "reading the snapshots and the log";
-        using ITimer progress = TimeProvider.System.CreateTimer(_ => LogUnderWay(step), null, ProgressInterval, ProgressInterval);
+        _step = "reading the snapshots and the log";
         string name;
         using (Backup backup = await cluster.Within(ClusterChanges.SnapshotTimeout)
             .OpenBackupWithLogAsync(allowStale: false, cancellationToken).ConfigureAwait(false))
         {
             // A target that hangs ignores the token, and the log would grow until it answers.
             using CancellationTokenRegistration release = cancellationToken.Register(backup.ReleaseLog);
-            (name, step) = (backup.Summary.FileName, $"writing {backup.Length} bytes");
+            (name, _step) = (backup.Summary.FileName, $"writing {backup.Length} bytes");
             _unverified.Add(name);
             await target.WriteAsync(name, file => backup.WriteToAsync(file, cancellationToken), cancellationToken).ConfigureAwait(false);
         }
 
-        step = "reading it back";
+        _step = "reading it back";
         ListedBackup saved = await catalog.ReadAsync(name, checksAll: true, cancellationToken).ConfigureAwait(false);
         if (saved.Problem is { } problem)
         {
@@ -208,6 +212,7 @@ internal sealed partial class BackupSchedule(
     {
         if (_options.Retention == TimeSpan.Zero)
             return null;
+        _step = "deleting expired backups";
         long retentionMs = (long)_options.Retention.TotalMilliseconds;
         BackupSummary newest = own[^1].Summary!;
         // This node's clock may be far ahead. Log time is the median of the voters' clocks, but stands still without commands.
@@ -236,12 +241,12 @@ internal sealed partial class BackupSchedule(
     [LoggerMessage(210, LogLevel.Information, "Saved the backup {Name}: {Bytes} bytes in {Milliseconds} ms")]
     private partial void LogSaved(string name, long bytes, long milliseconds);
 
-    [LoggerMessage(211, LogLevel.Information, "A backup is under way: {Step}")]
-    private partial void LogUnderWay(string step);
+    [LoggerMessage(211, LogLevel.Information, "A backup is under way: {Step} ({Seconds} s since the attempt began)")]
+    private partial void LogUnderWay(string step, long seconds);
 
     [LoggerMessage(212, LogLevel.Information, "Deleted the backup {Name}, which is older than backup.retention")]
     private partial void LogDeleted(string name);
 
-    [LoggerMessage(213, LogLevel.Error, "A scheduled backup failed: {Reason} Remove the cause; the node tries again by itself")]
+    [LoggerMessage(213, LogLevel.Error, "A scheduled backup failed: {Reason}. Remove the cause; the node tries again by itself")]
     private partial void LogFailed(string reason);
 }

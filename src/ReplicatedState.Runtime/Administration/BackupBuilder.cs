@@ -34,14 +34,9 @@ internal sealed class BackupBuilder(
     private readonly SortedDictionary<GroupId, IStorageFile> _files = [];
     private readonly SortedDictionary<GroupId, GroupStatus> _logEnds = [];
     private readonly long _beganMs = node.Clock.WallMs;
-    private bool _holdsLog;
 
     /// <summary>Postpones compaction. Call it before the inspections: then the entries that they report stay.</summary>
-    public void HoldLog()
-    {
-        node.HoldLog();
-        _holdsLog = true;
-    }
+    public void HoldLog() => node.LogHolds.Add(this);
 
     /// <summary>Refuses a group whose machine answers nothing here, unless its state is only in doubt, which mostly ends soon.</summary>
     public void RefuseLastingHalt(GroupId group)
@@ -140,11 +135,7 @@ internal sealed class BackupBuilder(
     }
 
     /// <summary>Ends <see cref="HoldLog"/>. Any thread.</summary>
-    private void ReleaseLog()
-    {
-        if (Interlocked.Exchange(ref _holdsLog, false))
-            node.ReleaseLog();
-    }
+    private void ReleaseLog() => node.LogHolds.Remove(this);
 
     private RecordedLog Record(ClusterGroup group, GroupStatus end, CancellationToken cancellationToken)
     {

@@ -36,7 +36,7 @@ internal sealed class ReadBarrier : NodeRequest
             else
                 applied.SetException(new NoLeaderException(
                     $"No leader confirmed that this node's state of '{group}' is recent: {reply.Message} "
-                    + "Ask the leader, or save what this node has (--allow-stale)."));
+                    + "Ask the leader, or save what this node has (rsctl backup create --allow-stale)."));
         }));
         return applied.Task;
     }

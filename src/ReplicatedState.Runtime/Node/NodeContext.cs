@@ -17,7 +17,6 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     private NodeIdentity _identity = identity;
     private NodeFailure? _failure;
     private bool _isStopped;
-    private int _backups;
     private int _statuses;
 
     /// <summary>Raised when the node stops, so that waiting actors notice.</summary>
@@ -76,8 +75,8 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     /// <summary>Whether the process's thread pool takes up no work, so that clients get no answers. Any thread.</summary>
     public bool IsStarved { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether a backup reads the log, so that compaction waits. Any thread.</summary>
-    public bool IsLogHeld => Volatile.Read(ref _backups) > 0;
+    /// <summary>The backups that read the log.</summary>
+    public LogHolds LogHolds { get; } = new();
 
     /// <summary>The message for waiting callers when the node stops.</summary>
     public string StopSentence =>
@@ -87,10 +86,6 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
     public int Statuses => Volatile.Read(ref _statuses);
 
     public void OnStatusPublished() => Interlocked.Increment(ref _statuses);
-
-    public void HoldLog() => Interlocked.Increment(ref _backups);
-
-    public void ReleaseLog() => Interlocked.Decrement(ref _backups);
 
     /// <summary>Stops all parts. The shards end everything that waits.</summary>
     public void Stop()
@@ -117,7 +112,7 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
         // The caller names the work that failed, such as reading a file, which would send the operator to the disk.
         // .NET reports a refused thread with the same exception.
         if (cause?.GetBaseException() is OutOfMemoryException)
-            sentence = "The process has run out of memory or threads, so the node stops. Raise that limit, and restart it.";
+            sentence = "The process has run out of memory or threads. Raise that limit, and restart it.";
         var failure = new NodeFailure(sentence, cause);
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)
             return;

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Backups;
+using ReplicatedState.AspNetCore.Tests.Security;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
 using ReplicatedState.Runtime.Encryption;
@@ -161,6 +162,25 @@ public sealed class BackupScheduleTests : IDisposable
     }
 
     [Fact]
+    public async Task A_listing_that_hangs_is_logged_before_its_time_is_up()
+    {
+        var target = new HangingTarget();
+        var log = new RecordedWarnings(LogLevel.Information);
+        await using WebApplication host = HostWith(target);
+        host.Services.GetRequiredService<ILoggerFactory>().AddProvider(log);
+        host.Services.GetRequiredService<BackupSchedule>().ProgressInterval = TimeSpan.FromMilliseconds(100);
+        await host.StartAsync();
+
+        await Eventually.HoldsAsync(
+            "the progress",
+            () => Task.FromResult(log.Messages.Any(static line => line.Contains("A backup is under way: listing the backups"))),
+            static () => "");
+
+        target.Answer.SetResult([]);
+        await host.StopAsync();
+    }
+
+    [Fact]
     public async Task A_write_that_hangs_releases_the_log_when_its_time_is_up_and_a_success_shortens_that_time_again()
     {
         var target = new TroubledFolder(_folder) { Mount = new TaskCompletionSource() };
@@ -171,7 +191,7 @@ public sealed class BackupScheduleTests : IDisposable
         NodeContext node = host.Services.GetRequiredService<ReplicatedNode>().RunningParts.Node;
 
         await target.IsWriting.Task;
-        await Eventually.HoldsAsync("the log's release", () => Task.FromResult(schedule.IsFailing && !node.IsLogHeld), static () => "");
+        await Eventually.HoldsAsync("the log's release", () => Task.FromResult(schedule.IsFailing && !node.LogHolds.Any), static () => "");
 
         schedule.Patience = TimeSpan.FromDays(1);
         target.Mount.SetResult();

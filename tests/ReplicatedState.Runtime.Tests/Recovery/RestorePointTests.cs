@@ -301,11 +301,15 @@ public sealed class RestorePointTests
     }
 
     [Fact]
-    public void With_low_space_the_log_is_compacted_and_an_open_backup_fails()
+    public void With_low_space_an_open_backup_fails_and_holds_the_log_no_more()
     {
         var cluster = new TestCluster(1);
         TestNode node = cluster.Nodes[0];
-        node.Options = node.Options with { Storage = node.Options.Storage with { LowSpaceBytes = 1000 } };
+        node.Options = node.Options with
+        {
+            Storage = node.Options.Storage with { LowSpaceBytes = 1000 },
+            Raft = node.Options.Raft with { TrailingLogs = 0 },
+        };
         (node.Space.Free, node.Space.Total) = (10_000_000, 10_000_000);
         node.Start();
         cluster.RunUntil(() => cluster.IsSettled);
@@ -317,7 +321,15 @@ public sealed class RestorePointTests
         node.Space.Free = 999;
 
         cluster.RunUntil(() => node.Group()!.FirstIndex == snapshot + 1, withinMs: 5000);
+
+        node.Space.Free = 10_000_000;
+        cluster.RunUntil(() => !node.Running!.Status.IsSpaceLow);
+        cluster.Run(Tally.Add("a", 1));
+        ulong later = cluster.Snapshot(node);
+        cluster.RunUntil(() => node.Group()!.FirstIndex == later + 1, withinMs: 5000);
+        using Backup next = cluster.OpenBackup(node);
         Assert.Throws<StorageFailedException>(() => backup.ToBytes());
+        Assert.True(node.Running!.RunningParts.Node.LogHolds.Any, "the end of the failed backup leaves the hold of the next");
     }
 
     [Fact]

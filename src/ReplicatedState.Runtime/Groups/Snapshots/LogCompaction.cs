@@ -76,13 +76,17 @@ internal sealed class LogCompaction(
         (_lastMs, _lastTrailing) = (core.Clock.MonotonicMs, node.Options.Raft.TrailingLogs);
         if (snapshotIndex == _unreadable || (!isOrdered && !node.Options.Advanced.AutoCompaction))
             return;
-        _isPostponed = node.IsLogHeld && !space.IsLow; // a backup whose target hangs must not fill the disk
+        _isPostponed = node.LogHolds.Any && !space.IsLow; // a backup whose target hangs must not fill the disk
         _isOrderPostponed = _isPostponed && (isOrdered || _isOrderPostponed);
         if (_isPostponed)
             return;
         (ulong newBase, _isHeldForRestart) = Target(snapshotIndex, isOrdered);
         if (newBase <= log.Base.Index)
             return;
+
+        // Otherwise the same backup would fill the disk again, as soon as there is room.
+        if (space.IsLow)
+            node.LogHolds.Clear();
         var position = new LogPosition(newBase, log.TermAt(newBase));
         log.Compact(position);
         core.OnCompacted();
