@@ -9,8 +9,8 @@ internal sealed class ProviderCalls
 {
     private Task _begun = Task.CompletedTask;
 
-    /// <summary>Whether the last call hasn't returned its task yet.</summary>
-    public bool IsBlocked => !_begun.IsCompleted;
+    /// <summary>Whether the last call has begun, and hasn't returned its task yet. One that waits for the pool doesn't count.</summary>
+    public bool IsBlocked => _begun.Status == TaskStatus.Running;
 
     public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken limit)
     {

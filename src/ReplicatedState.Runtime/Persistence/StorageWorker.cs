@@ -147,7 +147,7 @@ internal sealed class StorageWorker : ISpinningActor, IHandoffActor
         {
             _metrics.CountStorageError();
             _node.Fail(
-                "A write or sync of the log failed, so it isn't known what the log holds. The node stops and acknowledges nothing more. "
+                "A write or sync of the log failed, so it isn't known what the log holds. The node acknowledges nothing more. "
                 + $"Remove the cause and restart; the checks at start tell whether the data is whole. Cause: {failure.Message}",
                 failure);
             return false;

@@ -8,7 +8,7 @@ namespace ReplicatedState.Runtime.Recovery;
 /// <summary>The state of all groups of a node, to be written as one file. Used by one thread at a time.</summary>
 /// <remarks>
 /// Its snapshots and entries stay readable, and take their space on the disk, until this is disposed. If space gets low, the node compacts
-/// its log from then on, and writing the backup may fail.
+/// its log nevertheless. After that it keeps no entries for this backup, and writing it may fail.
 /// </remarks>
 public sealed class Backup : IDisposable
 {

@@ -87,7 +87,7 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
             return;
         }
 
-        if (free < (space.IsLow ? marks.ResumeBytes : marks.LowBytes))
+        if (free < marks.LowBytes)
             OnLow(free, marks);
         else if (free >= marks.ResumeBytes)
             OnEnough(free, marks);
@@ -97,15 +97,14 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
 
     private void OnLow(long free, in SpaceMarks marks)
     {
-        bool wasLow = space.IsLow;
+        if (space.IsLow)
+            return;
         space.FreeBytes = free;
 
         // Refuse writes first, so that the space of the reserve is left for votes, snapshots and compaction.
         space.Refusal =
             $"Node {node.Options.Name} takes no writes: the free space on the device of {directory.Path} fell below "
             + $"{marks.LowBytes} bytes (storage.low_space). Make room; it resumes when {marks.ResumeBytes} are free.";
-        if (wasLow)
-            return;
         string lack = space.PresentLack!;
         long freed = _reserve.GiveUp();
         node.Log.SpaceLow(freed == 0 ? lack : $"{lack} The reserve of {freed} bytes is given up for votes, snapshots and compaction.");

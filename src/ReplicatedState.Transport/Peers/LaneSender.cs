@@ -103,6 +103,7 @@ internal sealed partial class LaneSender : IDisposable
 
     private async Task RecoverAsync(Exception unexpected)
     {
+        _hasFallenBack = _isUp = false;
         try
         {
             LogBroken(_logger, unexpected, _lane, _address);

@@ -93,8 +93,7 @@ public sealed class TcpUpgradeTests
     [InlineData(false)]
     public async Task Lanes_that_waited_for_the_control_lane_follow_it_to_gRPC_without_trying_TCP(bool multiplexes)
     {
-        const int TriesOfDial = 2;
-        int refused = 0;
+        int refused = 0, refusedBeforeControl = 0;
         await using NodeHost host = await NodeHost.StartAsync(
             configure: options =>
             {
@@ -107,14 +106,19 @@ public sealed class TcpUpgradeTests
         var receiver = new RecordingReceiver { Accepts = false };
         host.Transport.Start(receiver);
         var dialler = new RecordingDialler();
+        dialler.Welcomed = lane =>
+        {
+            if (lane == Lane.Control)
+                Volatile.Write(ref refusedBeforeControl, Volatile.Read(ref refused));
+        };
         using IPeerLink link = host.Transport.Connect(host.Address, dialler);
-        await host.LoggedAsync("can't be opened", times: 3);
+        await host.LoggedAsync($"The Bulk lane to {host.Address} can't be opened");
+        await host.LoggedAsync($"The Snapshot lane to {host.Address} can't be opened");
 
         receiver.Accepts = true;
         await host.LoggedAsync("is up (gRPC)", times: 3);
 
-        int dialsOfControl = dialler.Welcomes.Count(static welcome => welcome.Lane == Lane.Control);
-        Assert.Equal(TriesOfDial * (dialsOfControl + 2), Volatile.Read(ref refused));
+        Assert.Equal(Volatile.Read(ref refusedBeforeControl), Volatile.Read(ref refused));
     }
 
     [Fact]

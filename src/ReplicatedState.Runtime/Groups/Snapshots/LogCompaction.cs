@@ -76,7 +76,8 @@ internal sealed class LogCompaction(
         (_lastMs, _lastTrailing) = (core.Clock.MonotonicMs, node.Options.Raft.TrailingLogs);
         if (snapshotIndex == _unreadable || (!isOrdered && !node.Options.Advanced.AutoCompaction))
             return;
-        _isPostponed = node.LogHolds.Any && !space.IsLow; // a backup whose target hangs must not fill the disk
+        bool isSpaceLow = space.IsLow;
+        _isPostponed = node.LogHolds.Any && !isSpaceLow; // a backup whose target hangs must not fill the disk
         _isOrderPostponed = _isPostponed && (isOrdered || _isOrderPostponed);
         if (_isPostponed)
             return;
@@ -84,8 +85,8 @@ internal sealed class LogCompaction(
         if (newBase <= log.Base.Index)
             return;
 
-        // Otherwise the same backup would fill the disk again, as soon as there is room.
-        if (space.IsLow)
+        // Otherwise the same backup would fill the disk again, as soon as there is room. No backup reads the system group's log.
+        if (isSpaceLow && group.Id != GroupId.System)
             node.LogHolds.Clear();
         var position = new LogPosition(newBase, log.TermAt(newBase));
         log.Compact(position);
