@@ -32,8 +32,9 @@ foreach (Cluster cluster in clusters)
 
 foreach (Cluster cluster in clusters)
 {
-    // The first step also writes every key.
     var stolen = new StolenTime();
+
+    // The first step also writes every key.
     await WarmUpAsync(cluster, Step.All.First(step => step.Clients == 256 && cluster.Serves(step)), TimeSpan.FromSeconds(7));
     foreach (Step step in steps.Where(cluster.Serves).DistinctBy(step => (step.Protocol, step.Operation)))
         await WarmUpAsync(cluster, step, TimeSpan.FromSeconds(2));
