@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Options;
 using ReplicatedState.Transport.Tcp;
 using ReplicatedState.Transport.Tests.Hosts;
 
@@ -33,6 +32,24 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Equal(warnings, log.Lines.Count(static line => line.Text.Contains("can't accept", StringComparison.Ordinal)));
     }
 
+    /// <summary>As without a free file descriptor, which a test can't cause in a process that it shares.</summary>
+    [Fact]
+    public async Task A_lasting_failure_of_the_system_call_is_logged()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux shuts a listening socket down.");
+        using var log = new ListLogger();
+        using Socket listening = SocketTransportOptions.CreateDefaultBoundListenSocket(new IPEndPoint(IPAddress.Loopback, 0));
+        var endpoint = new FileHandleEndPoint((ulong)listening.Handle, Microsoft.AspNetCore.Connections.FileHandleType.Tcp);
+        await using IConnectionListener port = await ListenAsync(failures: 0, log.CreateLogger("port"), endpoint);
+        listening.Shutdown(SocketShutdown.Both);
+
+        Task<ConnectionContext?> accepted = Task.Run(() => port.AcceptAsync().AsTask());
+
+        await Wait.UntilAsync(() => log.Lines.Any(static line => line.Text.Contains("can't accept")), "the failure is logged");
+        await port.UnbindAsync();
+        Assert.Null(await accepted.WaitAsync(Wait.Limit));
+    }
+
     [Fact]
     public async Task The_kernel_probes_an_idle_connection()
     {
@@ -56,13 +73,13 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Null(await accepted.WaitAsync(Wait.Limit));
     }
 
-    private ValueTask<IConnectionListener> ListenAsync(int failures, ILogger? logger = null)
+    private ValueTask<IConnectionListener> ListenAsync(int failures, ILogger? logger = null, EndPoint? endpoint = null)
     {
         IConnectionListenerFactory real = IsTcp
             ? new TcpPort()
-            : new SocketTransportFactory(Options.Create(new SocketTransportOptions()), NullLoggerFactory.Instance);
+            : new KestrelPort(new SocketTransportOptions(), NullLoggerFactory.Instance);
         return new SteadyPort(new FailingPort(real, failures), TimeProvider.System, logger ?? NullLogger.Instance)
-            .BindAsync(new IPEndPoint(IPAddress.Loopback, 0));
+            .BindAsync(endpoint ?? new IPEndPoint(IPAddress.Loopback, 0));
     }
 
     private sealed class FailingPort(IConnectionListenerFactory real, int failures) : IConnectionListenerFactory, IConnectionListener

@@ -105,6 +105,7 @@ internal sealed class PeerServer(
 
     private WebApplication Build()
     {
+        var ownLoggers = new PeerServerLoggers(loggers);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure).UseSockets(static sockets =>
         {
@@ -112,14 +113,13 @@ internal sealed class PeerServer(
             sockets.UnsafePreferInlineScheduling = true;
             sockets.WaitForDataBeforeAllocatingBuffer = false;
         });
-        builder.Services.AddSingleton<SocketTransportFactory>();
         builder.Services.AddSingleton<IConnectionListenerFactory>(services => new SteadyPort( // Kestrel takes the last one
-            ServesTcp ? new TcpPort() : services.GetRequiredService<SocketTransportFactory>(),
+            ServesTcp ? new TcpPort() : new KestrelPort(services.GetRequiredService<IOptions<SocketTransportOptions>>().Value, ownLoggers),
             TimeProvider.System,
             loggers.CreateLogger<SteadyPort>()));
         builder.Services.AddSingleton<IHostLifetime, LifetimeWithoutSignals>();
         builder.Services.Configure<HostOptions>(static host => host.ShutdownTimeout = StopTimeout);
-        builder.Services.AddSingleton<ILoggerFactory>(new PeerServerLoggers(loggers));
+        builder.Services.AddSingleton<ILoggerFactory>(ownLoggers);
 
         // Under ASP.NET Core's own name, the application's tracing would record each stream as a request that lasts for days.
         builder.Services.AddSingleton(static _ => new ActivitySource(UntracedName));
