@@ -6,6 +6,8 @@ namespace ReplicatedState.AspNetCore.Configuration;
 /// <summary>Checks the options, also against each other. Every message names the key, its value and a valid value.</summary>
 internal static class ConsensusOptionsValidator
 {
+    private const string NoHost = "is no host name or IP address: look for a quote, or a variable that is empty or wasn't replaced";
+
     /// <summary>Reports contradictions as problems, and valid but probably unintended values as warnings.</summary>
     public static void Validate(ConsensusOptions options, ConfigurationReport report)
     {
@@ -69,6 +71,8 @@ internal static class ConsensusOptionsValidator
             report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' is no address that other nodes can reach");
         if (options.AdvertiseAddr.Count(':') == 1 || options.AdvertiseAddr.Contains("]:", StringComparison.Ordinal))
             report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' must be a host alone; the port is advertise_port");
+        else if (options.AdvertiseAddr.Length > 0 && !IsHost(options.AdvertiseAddr))
+            report.Refuse($"advertise_addr: '{options.AdvertiseAddr}' {NoHost}");
         if (options.AdvertiseHttp.Length > 0 && !IsHostAndPort(NodeAddresses.AdvertisedHttpOf(options).HostAndPort))
             report.Refuse($"advertise_http: '{options.AdvertiseHttp}' is no host:port, with or without http:// or https://");
     }
@@ -86,6 +90,8 @@ internal static class ConsensusOptionsValidator
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' must be a host alone, and its port stands beside it");
             else if (peer.Address.Length == 0 || (IPAddress.TryParse(peer.Address, out IPAddress? address) && IsWildcard(address)))
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' is no address that other nodes can reach");
+            else if (!IsHost(peer.Address))
+                report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' {NoHost}");
             if (peer.Port == 0)
                 report.Refuse($"peers: '{peer.Id}' has no port: add \"port\" beside its address");
             else
@@ -239,6 +245,8 @@ internal static class ConsensusOptionsValidator
         if (value < min || value > max)
             report.Refuse($"{key}: {format(value)} is not within {format(min)} and {format(max)}");
     }
+
+    private static bool IsHost(string host) => NodeAddresses.IsWellFormed(NodeAddresses.HostAndPort(host, NodeAddresses.DefaultPeerPort));
 
     private static bool IsHostAndPort(string text) =>
         Uri.TryCreate($"http://{text}", UriKind.Absolute, out Uri? uri)

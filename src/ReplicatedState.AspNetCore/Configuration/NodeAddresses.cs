@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using ReplicatedState.Runtime.Options;
 
 namespace ReplicatedState.AspNetCore.Configuration;
 
@@ -80,6 +81,11 @@ internal sealed record NodeAddresses(IPEndPoint Peer, IPEndPoint? Http, string A
         IPAddress.TryParse(host, out IPAddress? address) && address.AddressFamily == AddressFamily.InterNetworkV6
             ? string.Create(CultureInfo.InvariantCulture, $"[{address}]:{port}")
             : string.Create(CultureInfo.InvariantCulture, $"{host}:{port}");
+
+    /// <summary>Whether a text is <c>host:port</c> and nothing else, with a host that a URL may have.</summary>
+    public static bool IsWellFormed(string address) => NodeOptions.IsAddress(address)
+        && !address.AsSpan().ContainsAny("/\\@?#")
+        && Uri.TryCreate($"http://{address}", UriKind.Absolute, out _);
 
     private static bool IsWildcard(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
 

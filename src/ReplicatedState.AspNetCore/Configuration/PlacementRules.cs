@@ -1,5 +1,4 @@
 using System.Net;
-using ReplicatedState.Runtime.Options;
 
 namespace ReplicatedState.AspNetCore.Configuration;
 
@@ -52,8 +51,6 @@ internal static class PlacementRules
     private static bool IsText(string? text) => text is { Length: > 0 and <= TextLengthMax } && !text.Any(char.IsControl);
 
     private static bool CanBeDialled(string address) =>
-        NodeOptions.IsAddress(address)
-        && Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? uri)
-        && uri is { PathAndQuery: "/", UserInfo: "", Fragment: "" }
-        && !(IPAddress.TryParse(uri.Host, out IPAddress? host) && ConsensusOptionsValidator.IsWildcard(host));
+        NodeAddresses.IsWellFormed(address)
+        && !(IPAddress.TryParse(new Uri($"http://{address}").Host, out IPAddress? host) && ConsensusOptionsValidator.IsWildcard(host));
 }

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Polly;
 using Polly.Retry;
 using Polly.Timeout;
-using ReplicatedState.Runtime.Options;
+using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Transport;
 
@@ -107,7 +107,7 @@ internal sealed partial class DiscoveryLoops(
         IReadOnlyList<string> listed = await _lookUps.RunAsync(provider.FindAsync, limit).ConfigureAwait(false);
         if (listed.Count > AddressesMax)
             throw new InvalidDataException($"it lists {listed.Count} addresses, more than {AddressesMax}: check discovery.service_name");
-        ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(IsAddress);
+        ILookup<bool, string> entries = listed.Select(static entry => entry.Trim()).ToLookup(NodeAddresses.IsWellFormed);
         string[] invalid = [.. entries[false].Where(static entry => entry.Length > 0 && entry[0] != '#').Distinct()];
         if (!invalid.SequenceEqual(_ignored))
             Array.ForEach(invalid, entry => LogIgnored(options.Type, entry));
@@ -126,9 +126,6 @@ internal sealed partial class DiscoveryLoops(
                 + (_failures.GetValueOrDefault(Registration).Reason is { } reason ? $"; this node's registration fails: {reason}" : "");
         }
     }
-
-    private static bool IsAddress(string entry) =>
-        NodeOptions.IsAddress(entry) && !entry.AsSpan().ContainsAny("/\\@?#") && Uri.TryCreate($"http://{entry}", UriKind.Absolute, out _);
 
     private async Task<bool> TryWatchAsync(CancellationToken due)
     {

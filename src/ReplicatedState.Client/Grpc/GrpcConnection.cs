@@ -1,4 +1,5 @@
 using System.Text;
+using Grpc.Core;
 using Grpc.Net.Client;
 using ReplicatedState.Client.Connections;
 
@@ -15,7 +16,7 @@ internal sealed class GrpcConnection : IDisposable
     private const int ReceiveWindowBytes = 1024 * 1024;
 
     private readonly Lock _gate = new();
-    private readonly Uri _address;
+    private readonly string _url;
     private readonly ConnectionSettings _settings;
     private readonly NodeConnector _connector;
     private readonly Dictionary<GrpcChannel, SocketsHttpHandler> _streams = [];
@@ -25,7 +26,7 @@ internal sealed class GrpcConnection : IDisposable
 
     public GrpcConnection(string address, ConnectionSettings settings)
     {
-        _address = new Uri($"{(settings.Tls is null ? "http" : "https")}://{address}");
+        _url = $"{(settings.Tls is null ? "http" : "https")}://{address}";
         _settings = settings;
         _connector = settings.Connect();
         _handler = Open();
@@ -36,8 +37,12 @@ internal sealed class GrpcConnection : IDisposable
 
     /// <summary>Makes a channel for one stream. It uses the connection until <see cref="OnStreamEnded"/>.</summary>
     /// <exception cref="OperationCanceledException">The connection was disposed.</exception>
+    /// <exception cref="RpcException">The address is malformed.</exception>
     public GrpcChannel BeginStream(out LongMessageHandler longMessages)
     {
+        // An operator or a peer may have named the address. It must fail like any other wrong one, and not stop the node.
+        if (!Uri.TryCreate(_url, UriKind.Absolute, out Uri? address))
+            throw new RpcException(new Status(StatusCode.Unavailable, "the address has no valid host name"));
         lock (_gate)
         {
             if (_disposed)
@@ -45,7 +50,7 @@ internal sealed class GrpcConnection : IDisposable
             if (_settings.MaxAge != Timeout.InfiniteTimeSpan && _settings.Time.GetElapsedTime(_openedAt) >= _settings.MaxAge / 2)
                 DisposeIfUnused(Interlocked.Exchange(ref _handler, null));
             longMessages = new LongMessageHandler(_handler ??= Open(), _settings.ReceivedBytesMax);
-            var channel = GrpcChannel.ForAddress(_address, new GrpcChannelOptions
+            var channel = GrpcChannel.ForAddress(address, new GrpcChannelOptions
             {
                 HttpHandler = longMessages,
                 MaxReceiveMessageSize = _settings.ReceivedBytesMax,

@@ -29,6 +29,31 @@ public sealed class ConsensusOptionsValidatorTests
         Configured.Environment(("CONSENSUS_NODE_ID", "n1"), ("CONSENSUS_PEERS", "n1=0.0.0.0:7001"))
             .RefusedWith("the address '0.0.0.0' of 'n1' is no address that other nodes can reach");
 
+    [Theory]
+    [InlineData("n3.$(POD_NAMESPACE).svc")]
+    [InlineData("n3.${NAMESPACE}.svc")]
+    [InlineData("n3..svc")]
+    [InlineData("n3\"")]
+    [InlineData("user@n3")]
+    [InlineData("n3#old")]
+    public void A_malformed_host_is_refused_with_its_key(string host)
+    {
+        Configured.Environment(("CONSENSUS_NODE_ID", "n1"), ("CONSENSUS_PEERS", $"n1=n1:7001,n3={host}:7001,n2=n2:7001"))
+            .RefusedWith($"peers: the address '{host}' of 'n3' is no host name or IP address");
+        Configured.Environment(("CONSENSUS_ADVERTISE_ADDR", host)).RefusedWith($"advertise_addr: '{host}' is no host name or IP address");
+    }
+
+    [Theory]
+    [InlineData("bank_node_1")]
+    [InlineData("_node.Example.com.")]
+    [InlineData("0.bank")]
+    [InlineData("bücher.example")]
+    [InlineData("fd00::3")]
+    [InlineData("[fd00::3]")]
+    [InlineData("fe80::3%1")]
+    public void An_unusual_host_is_accepted(string host) =>
+        Assert.Equal(host, Configured.Environment(("CONSENSUS_ADVERTISE_ADDR", host)).Accepted().Options.AdvertiseAddr);
+
     [Fact]
     public void The_same_port_for_both_endpoints_is_refused() =>
         Configured.Environment(("CONSENSUS_BIND_PORT", "8080")).RefusedWith("http_port and bind_port are both 8080");

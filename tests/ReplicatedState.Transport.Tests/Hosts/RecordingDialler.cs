@@ -14,6 +14,9 @@ internal sealed class RecordingDialler(string name = "node") : IPeerDialler
 
     public ConcurrentQueue<Lane> Disconnects { get; } = new();
 
+    /// <summary>Why lanes weren't opened.</summary>
+    public ConcurrentQueue<string> Reasons { get; } = new();
+
     /// <summary>Called while a welcome is heard.</summary>
     public Action<Lane>? Welcomed { get; set; }
 
@@ -43,5 +46,9 @@ internal sealed class RecordingDialler(string name = "node") : IPeerDialler
         Down?.Invoke(lane);
     }
 
-    public void OnNotOpened(Lane lane, string reason) => Down?.Invoke(lane);
+    public void OnNotOpened(Lane lane, string reason)
+    {
+        Reasons.Enqueue(reason);
+        Down?.Invoke(lane);
+    }
 }

@@ -176,6 +176,19 @@ public abstract class LaneTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     [Fact]
+    public async Task A_malformed_address_fails_like_an_unreachable_one()
+    {
+        await using NodeHost host = await StartAsync();
+        host.Transport.Start(new RecordingReceiver());
+        var dialler = new RecordingDialler();
+
+        using IPeerLink link = host.Transport.Connect("n3..svc:7000", dialler);
+
+        await Wait.UntilAsync(() => !dialler.Reasons.IsEmpty, "a lane has failed");
+        Assert.Equal("the address has no valid host name", dialler.Reasons.First());
+    }
+
+    [Fact]
     public async Task An_unexpected_error_of_the_node_does_not_close_a_lane_for_good()
     {
         await using NodeHost host =
