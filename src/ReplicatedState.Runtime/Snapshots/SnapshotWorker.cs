@@ -194,14 +194,7 @@ internal sealed class SnapshotWorker : IActor
 
             _files.DeleteSetAside(header.Group);
 
-            // A failed write would stop the node. A tenth of the space is left for the log, which grows meanwhile.
             // This comes after the read-back: a lack of space must not hide a flaw, which forces the next read-back.
-            if (_space.LowBytes > 0 && buffer.Length > _files.FreeBytes() / 10 * 9)
-            {
-                client.OnSnapshotUnfitting(header.Meta.Index);
-                return;
-            }
-
             if (TrySave(header, buffer) is { } saved)
                 client.OnSnapshotSaved(saved);
             else
@@ -209,11 +202,14 @@ internal sealed class SnapshotWorker : IActor
         }
     }
 
-    /// <summary>Null if a quota refuses the file. Only a node that knows of the quota takes no writes meanwhile.</summary>
+    /// <summary>Null if the file doesn't fit, or exceeds a quota. Only a node that knows of the quota takes no writes meanwhile.</summary>
     private StoredSnapshot? TrySave(SnapshotHeader header, SnapshotBuffer buffer)
     {
         try
         {
+            // A failed write would stop the node. A tenth of the space is left for the log, which grows meanwhile.
+            if (_space.LowBytes > 0 && buffer.Length > _files.FreeBytes() / 10 * 9)
+                return null;
             using SnapshotWriter writer = _files.Create(header);
             buffer.CopyTo(writer);
             return writer.Complete();

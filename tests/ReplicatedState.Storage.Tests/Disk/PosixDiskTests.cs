@@ -151,6 +151,17 @@ public sealed partial class PosixDiskTests : IDisposable
     }
 
     [Fact]
+    public void The_errno_in_an_exception_of_dotnet_is_recognized()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "/dev/full is Linux's");
+        File.WriteAllText(In("file"), "");
+        IOException full = Assert.Throws<IOException>(static () => File.WriteAllText("/dev/full", "x"));
+
+        Assert.Contains("errno 17", Assert.Throws<StorageFailedException>(() => _disk.CreateDirectory(In("file"))).Message);
+        Assert.True(PosixError.From(full, "create the directory", In("folder")).IsOutOfSpace);
+    }
+
+    [Fact]
     public void The_space_of_the_file_system_is_known()
     {
         long free = _disk.FreeBytes(_directory);

@@ -191,12 +191,9 @@ public sealed class PosixDisk : IDisk
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw Failure(what, path, error);
+            throw PosixError.From(error, what, path);
         }
     }
-
-    private static StorageFailedException Failure(string what, string path, Exception error) =>
-        new($"Can't {what}: {path}: {error.Message}", error);
 
     private static void Attempt(string what, string path, Action action)
     {
@@ -206,7 +203,7 @@ public sealed class PosixDisk : IDisk
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw Failure(what, path, error);
+            throw PosixError.From(error, what, path);
         }
     }
 

@@ -14,6 +14,7 @@ internal static class PosixError
     private const int Exists = 17;
     private const int NoDevice = 19;
     private const int InvalidArgument = 22;
+    private const int TooManyFilesInSystem = 23;
     private const int TooManyFiles = 24;
     private const int NoSuchControl = 25;
     private const int NoSpace = 28;
@@ -30,8 +31,14 @@ internal static class PosixError
     /// <param name="path">The file.</param>
     public static StorageFailedException Last(string what, string path) => From(Marshal.GetLastPInvokeError(), what, path);
 
-    public static StorageFailedException From(int errno, string what, string path) =>
-        new($"Can't {what}: {path}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno}).{WayOut(errno)}")
+    /// <summary>The error of an operation of .NET. Unless the exception has a type of its own, its HResult is the errno.</summary>
+    public static StorageFailedException From(Exception error, string what, string path) =>
+        error is IOException { HResult: > 0 and var errno }
+            ? From(errno, what, path, error)
+            : new($"Can't {what}: {path}: {error.Message}", error);
+
+    public static StorageFailedException From(int errno, string what, string path, Exception? cause = null) =>
+        new($"Can't {what}: {path}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno}).{WayOut(errno)}", cause)
         {
             IsOutOfSpace = errno == NoSpace || errno == QuotaExceeded,
         };
@@ -54,6 +61,7 @@ internal static class PosixError
             + "it refuses to start if acknowledged data is gone.",
         AccessDenied => " Give the node's user the right to read and write its data directory.",
         ReadOnlyFileSystem => " The file system is mounted read-only, often after an error: see the system log, then remount it.",
+        TooManyFilesInSystem => " Raise the system's limit of open files.",
         TooManyFiles => " Raise the limit of open files of the node's process.",
         Exists => " Something else stands there already.",
         _ when errno == QuotaExceeded => " The disk quota is used up: raise it or free space, then restart the node.",
