@@ -148,9 +148,10 @@ public sealed class ClusterAdmin(ReplicatedNode node) : IClusterAdmin
         }
         catch (Exception failure)
         {
+            string reason = backup.Explain(failure);
             backup.Dispose();
             if (failure is LogReadException or InvalidSnapshotException or TimeoutException)
-                throw new AdministrationRefusedException(AdministrationRefusal.Rejected, $"The backup failed: {failure.Message}");
+                throw new AdministrationRefusedException(AdministrationRefusal.Rejected, $"The backup failed: {reason}");
             throw;
         }
 

@@ -24,7 +24,7 @@ internal sealed class BackupBuilder(
     DataDirectory directory,
     DataProtection protection,
     ILogStore store,
-    IEntropy entropy) : IDisposable
+    IEntropy entropy) : IBackupSource
 {
     private const string NoMemory = "The heap has no room to replay its log on a copy of its state. Raise the process's memory limit.";
 
@@ -34,9 +34,14 @@ internal sealed class BackupBuilder(
     private readonly SortedDictionary<GroupId, IStorageFile> _files = [];
     private readonly SortedDictionary<GroupId, GroupStatus> _logEnds = [];
     private readonly long _beganMs = node.Clock.WallMs;
+    private volatile bool _needsLog;
 
     /// <summary>Postpones compaction. Call it before the inspections: then the entries that they report stay.</summary>
-    public void HoldLog() => node.LogHolds.Add(this);
+    public void HoldLog()
+    {
+        node.LogHolds.Add(this);
+        _needsLog = true;
+    }
 
     /// <summary>Refuses a group whose machine answers nothing here, unless its state is only in doubt, which mostly ends soon.</summary>
     public void RefuseLastingHalt(GroupId group)
@@ -123,8 +128,7 @@ internal sealed class BackupBuilder(
             _files.Values.SelectMany(FilePieces.Pieces).Concat(logs.SelectMany(static log => log.Pieces)),
             key,
             entropy,
-            this,
-            ReleaseLog);
+            this);
     }
 
     public void Dispose()
@@ -134,8 +138,17 @@ internal sealed class BackupBuilder(
             file.Dispose();
     }
 
-    /// <summary>Ends <see cref="HoldLog"/>. Any thread.</summary>
-    private void ReleaseLog() => node.LogHolds.Remove(this);
+    public void ReleaseLog()
+    {
+        _needsLog = false;
+        node.LogHolds.Remove(this);
+    }
+
+    /// <remarks>Only low space ends a hold from outside. The store's own message would look like damage.</remarks>
+    public string Explain(Exception failure) => failure is LogReadException && !node.LogHolds.Has(this) && _needsLog
+        ? $"Node {node.Options.Name} compacted its log during the backup, because the space on the device of {directory.Path} was low. "
+            + $"Make room there, or save to a faster target. {failure.Message}"
+        : failure.Message;
 
     private RecordedLog Record(ClusterGroup group, GroupStatus end, CancellationToken cancellationToken)
     {

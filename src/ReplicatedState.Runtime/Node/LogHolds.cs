@@ -9,6 +9,8 @@ internal sealed class LogHolds
 
     public bool Any => !Volatile.Read(ref _holders).IsEmpty;
 
+    public bool Has(object holder) => Volatile.Read(ref _holders).Contains(holder);
+
     public void Add(object holder) => ImmutableInterlocked.Update(ref _holders, holders => holders.Add(holder));
 
     /// <summary>Ends a hold, if it still lasts.</summary>

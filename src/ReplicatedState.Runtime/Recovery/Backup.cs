@@ -13,8 +13,7 @@ namespace ReplicatedState.Runtime.Recovery;
 public sealed class Backup : IDisposable
 {
     private readonly IEnumerable<ReadOnlyMemory<byte>> _pieces;
-    private readonly IDisposable _source;
-    private readonly Action _releaseLog;
+    private readonly IBackupSource _source;
 
     internal Backup(
         BackupSummary summary,
@@ -22,10 +21,9 @@ public sealed class Backup : IDisposable
         IEnumerable<ReadOnlyMemory<byte>> parts,
         EncryptionKey? key,
         IEntropy entropy,
-        IDisposable source,
-        Action releaseLog)
+        IBackupSource source)
     {
-        (Summary, _source, _releaseLog) = (summary, source, releaseLog);
+        (Summary, _source) = (summary, source);
         byte[] table = BackupFormat.Frame(BackupFormat.Bare, header.Encode());
         (_pieces, Length) = (parts.Prepend(table), table.Length + header.PartBytes);
         if (key is null && header.Logs.Count == 0)
@@ -51,7 +49,7 @@ public sealed class Backup : IDisposable
     public void Dispose() => _source.Dispose();
 
     /// <summary>Lets the node compact its log, after which writing may fail. Unlike <see cref="Dispose"/>, for any thread.</summary>
-    internal void ReleaseLog() => _releaseLog();
+    internal void ReleaseLog() => _source.ReleaseLog();
 
     /// <summary>Writes the file, and is cancelled if the destination doesn't take a piece within a time.</summary>
     internal async Task WriteToAsync(Stream destination, TimeSpan patience, CancellationToken cancellationToken)
@@ -69,7 +67,7 @@ public sealed class Backup : IDisposable
         }
         catch (Exception error) when (error is LogReadException or InvalidSnapshotException)
         {
-            throw new StorageFailedException(error.Message, error);
+            throw new StorageFailedException(_source.Explain(error), error);
         }
     }
 

@@ -328,7 +328,7 @@ public sealed class RestorePointTests
         ulong later = cluster.Snapshot(node);
         cluster.RunUntil(() => node.Group()!.FirstIndex == later + 1, withinMs: 5000);
         using Backup next = cluster.OpenBackup(node);
-        Assert.Throws<StorageFailedException>(() => backup.ToBytes());
+        Assert.Contains("device of /data was low", Assert.Throws<StorageFailedException>(() => backup.ToBytes()).Message);
         Assert.True(node.Running!.RunningParts.Node.LogHolds.Any, "the end of the failed backup leaves the hold of the next");
     }
 
