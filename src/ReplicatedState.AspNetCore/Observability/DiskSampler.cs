@@ -46,7 +46,7 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
     private Sample? Finished => _last is { IsCompletedSuccessfully: true } ? _last.Result : null;
 
     /// <summary>The size of a group's newest snapshot; 0 if it has none.</summary>
-    public long? SnapshotBytes(GroupId group) => Current?.SnapshotBytes.GetValueOrDefault(group.Value);
+    public long? SnapshotBytes(GroupId group) => Current?.SnapshotBytes?.GetValueOrDefault(group.Value);
 
     private Task<Sample> StartSample()
     {
@@ -63,8 +63,8 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
 
     private Sample Measure()
     {
-        DataSizes sizes = DataSizes.Measure(configuration.Options.Storage.Path);
-        return new Sample(sizes, sizes.Newest.ToDictionary(static n => n.Key, static n => DataSizes.LengthOf(n.Value)), ReadFreeBytes());
+        DataSizes? sizes = DataSizes.Measure(configuration.Options.Storage.Path);
+        return new Sample(sizes, sizes?.Newest.ToDictionary(static n => n.Key, static n => DataSizes.LengthOf(n.Value)), ReadFreeBytes());
     }
 
     private long? ReadFreeBytes()
@@ -79,5 +79,5 @@ internal sealed class DiskSampler(NodeConfiguration configuration, LiveOptions l
         }
     }
 
-    private sealed record Sample(DataSizes Sizes, Dictionary<uint, long> SnapshotBytes, long? FreeBytes);
+    private sealed record Sample(DataSizes? Sizes, Dictionary<uint, long>? SnapshotBytes, long? FreeBytes);
 }

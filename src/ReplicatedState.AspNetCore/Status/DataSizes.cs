@@ -12,10 +12,14 @@ internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDic
     /// <summary>A folder that is a volume of its own has a lost+found, which only root may read.</summary>
     private static readonly EnumerationOptions Readable = new() { RecurseSubdirectories = true, IgnoreInaccessible = true };
 
-    /// <summary>Measures the files. Other threads may create and delete files meanwhile.</summary>
-    public static DataSizes Measure(string path)
+    /// <summary>The sizes before the first measurement.</summary>
+    public static DataSizes None { get; } = new(0, 0, new Dictionary<uint, FileInfo>());
+
+    /// <summary>Measures the files; null if a folder can't be listed. Other threads may create and delete files meanwhile.</summary>
+    public static DataSizes? Measure(string path)
     {
-        FileInfo[] snapshots = Files(Path.Combine(path, "snap"));
+        if (Files(Path.Combine(path, "snap")) is not { } snapshots || Files(Path.Combine(path, "raft")) is not { } logs)
+            return null;
         var newest = new Dictionary<uint, FileInfo>();
         foreach (FileInfo file in snapshots.OrderBy(static file => SnapshotStore.PositionOf(file.Name)?.Index))
         {
@@ -24,7 +28,7 @@ internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDic
                 newest[group] = file;
         }
 
-        return new DataSizes(Files(Path.Combine(path, "raft")).Sum(LengthOf), snapshots.Sum(LengthOf), newest);
+        return new DataSizes(logs.Sum(LengthOf), snapshots.Sum(LengthOf), newest);
     }
 
     /// <summary>The length of a file; 0 if it no longer exists.</summary>
@@ -40,15 +44,15 @@ internal sealed record DataSizes(long LogBytes, long SnapshotBytes, IReadOnlyDic
         }
     }
 
-    private static FileInfo[] Files(string directory)
+    private static FileInfo[]? Files(string directory)
     {
         try
         {
             return Directory.Exists(directory) ? new DirectoryInfo(directory).GetFiles("*", Readable) : [];
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            return [];
+            return failure is DirectoryNotFoundException ? [] : null;
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class StatsReporter(NodeConfiguration configuration, IClock cloc
         ?? "";
 
     /// <summary>Measures the files of the node's data directory.</summary>
-    public DataSizes Measure() => DataSizes.Measure(configuration.Options.Storage.Path);
+    public DataSizes? Measure() => DataSizes.Measure(configuration.Options.Storage.Path);
 
     /// <summary>Describes a node.</summary>
     /// <param name="status">The node's status.</param>

@@ -46,7 +46,17 @@ public sealed class DataSizesTests
             await File.WriteAllTextAsync(Path.Combine(folder, name), "");
         File.SetLastWriteTimeUtc(Path.Combine(folder, "2-9.snap"), DateTime.UtcNow.AddHours(1));
 
-        Assert.Equal("2-10.snap", DataSizes.Measure(node.Data).Newest[1].Name);
+        Assert.Equal("2-10.snap", DataSizes.Measure(node.Data)!.Newest[1].Name);
+    }
+
+    [Fact]
+    public async Task A_status_gets_the_last_sizes_if_a_folder_cannot_be_listed()
+    {
+        var results = new Queue<DataSizes?>([DataSizes.None with { LogBytes = 7 }, null]);
+        var gauge = new SizeGauge(results.Dequeue, new FakeTimeProvider());
+        await gauge.MeasureAsync();
+
+        Assert.Equal(7, (await gauge.MeasureAsync()).LogBytes);
     }
 
     [Fact]
