@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.Transport.Tcp;
 using ReplicatedState.Transport.Tests.Hosts;
+using FileHandleType = Microsoft.AspNetCore.Connections.FileHandleType;
 
 namespace ReplicatedState.Transport.Tests;
 
@@ -39,7 +40,7 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux shuts a listening socket down.");
         using var log = new ListLogger();
         using Socket listening = SocketTransportOptions.CreateDefaultBoundListenSocket(new IPEndPoint(IPAddress.Loopback, 0));
-        var endpoint = new FileHandleEndPoint((ulong)listening.Handle, Microsoft.AspNetCore.Connections.FileHandleType.Tcp);
+        var endpoint = new FileHandleEndPoint((ulong)listening.Handle, FileHandleType.Tcp);
         await using IConnectionListener port = await ListenAsync(failures: 0, log.CreateLogger("port"), endpoint);
         listening.Shutdown(SocketShutdown.Both);
 

@@ -174,7 +174,7 @@ internal sealed partial class ConfigurationReload(
     private partial void LogRestartNeeded(string keys);
 
     [LoggerMessage(
-        103, LogLevel.Warning, "The configuration has changed and is invalid, so the node keeps its settings. Correct it: {Mistake}")]
+        103, LogLevel.Warning, "The configuration is invalid or unreadable, so the node keeps its settings. Correct it: {Mistake}")]
     private partial void LogInvalid(string mistake);
 
     [LoggerMessage(104, LogLevel.Warning, "Configuration: {Warning}")]
