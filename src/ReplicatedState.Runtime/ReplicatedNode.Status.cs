@@ -55,6 +55,9 @@ public sealed partial class ReplicatedNode
     internal bool IsLedElsewhere(string? machine, string address) =>
         Leads(machine) || (_parts?.Groups.Find(machine)?.Parts.Completions.LeaderAddress is { } leader && leader != address);
 
+    /// <inheritdoc cref="Peers.PeerRegistry.DetourTo"/>
+    internal string? DetourTo(string announced) => _parts?.Peers.DetourTo(announced, _parts.Node.Clock.MonotonicMs)?.Address;
+
     /// <summary>Whether this node has a leader of a machine, and a state to answer from. Any thread.</summary>
     internal bool Serves(string? machine) => Serving(machine) is not null;
 

@@ -13,6 +13,8 @@ internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 
     public string Members => node.MemberAddresses;
 
+    public string? DetourTo(string address) => node.DetourTo(address);
+
     public bool Leads(string? machine) => node.Leads(machine);
 
     public bool Serves(string? machine) => node.Serves(machine);

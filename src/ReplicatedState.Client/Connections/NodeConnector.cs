@@ -39,6 +39,8 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
 
     private async Task<Stream> OpenAsync(DnsEndPoint host, ConnectionSettings? settings, bool isHttp2, CancellationToken cancellation)
     {
+        if (settings?.Detour?.Invoke() is { } address && Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? detour))
+            host = new DnsEndPoint(detour.IdnHost, detour.Port);
         NetworkStream connection = await NodeSocket.ConnectAsync(host, settings, cancellation).ConfigureAwait(false);
         Socket = connection.Socket;
         if (isHttp2 || settings is { LimitsUnsentBytes: true })

@@ -11,6 +11,9 @@ internal interface IOwnNode
     /// <summary>The members' addresses, which other clients get with their replies.</summary>
     string Members { get; }
 
+    /// <summary>Where the node reaches a member that doesn't answer at its announced address; null if it needs no other address.</summary>
+    string? DetourTo(string address);
+
     /// <summary>Whether the node leads a machine.</summary>
     bool Leads(string? machine);
 

@@ -57,7 +57,7 @@ public sealed partial class GrpcEndpoint : IClientEndpoint, IRemoteEndpoint
         _security = options.Security;
         _connectionMaxAge = options.ConnectionMaxAge;
         _logger = new TolerantLogger(logger);
-        _connections = options.Connections;
+        _connections = options.Connections with { Detour = () => options.OwnNode?.DetourTo(address) };
         _dialler = new NodeDialler(address, _connections, _logger);
         _opening = new OpeningPolicy(options);
     }

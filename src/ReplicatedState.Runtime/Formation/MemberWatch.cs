@@ -16,6 +16,7 @@ internal sealed class MemberWatch(
 {
     private const int AwayMs = 30_000;
     private readonly HashSet<RaftId> _away = [];
+    private readonly HashSet<RaftId> _detoured = [];
     private SystemState _seen = SystemState.Empty;
     private string? _apart;
     private bool _wasMember;
@@ -80,11 +81,24 @@ internal sealed class MemberWatch(
         {
             if (_away.Remove(member.Id))
                 node.Log.MemberBack(member.Name);
+            WarnOfDetour(member, peer, nowMs);
         }
         else if (peer.IsSilent(nowMs, AwayMs) && _away.Add(member.Id))
         {
             node.Log.MemberAway(member.Name, member.PeerAddress, AwayMs / 1000, peer.Trouble ?? "it doesn't answer");
         }
+    }
+
+    /// <summary>The working link hides a wrong address, until a client is sent there or the other address is forgotten.</summary>
+    private void WarnOfDetour(Member member, Peer working, long nowMs)
+    {
+        if (working.Address == member.PeerAddress)
+            _detoured.Remove(member.Id);
+        else if (working.Greeting?.PeerAddress == member.PeerAddress
+            && peers.At(member.Name, member.PeerAddress) is { } announced
+            && announced.IsSilent(nowMs, AwayMs)
+            && _detoured.Add(member.Id))
+            node.Log.MemberDetoured(member.Name, member.PeerAddress, working.Address, announced.Trouble ?? "it doesn't answer");
     }
 
     /// <summary>

@@ -264,4 +264,11 @@ internal sealed partial class NodeLog(ILogger logger)
         LogLevel.Warning,
         "Group {Group} ({GroupName}): more than {Count} commands have failed within a minute. The rest of that minute's aren't logged")]
     public partial void FailuresOmitted(GroupId group, string groupName, int count);
+
+    [LoggerMessage(
+        94,
+        LogLevel.Warning,
+        "Member '{Name}' announces {Address}, but this node reaches it only at {Detour}. Clients are sent to the announced address, "
+            + "so check that member's own entry in peers, or its advertise_addr. Reason: {Reason}")]
+    public partial void MemberDetoured(string name, string address, string detour, string reason);
 }

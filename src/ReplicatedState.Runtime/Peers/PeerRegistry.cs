@@ -40,6 +40,18 @@ internal sealed class PeerRegistry
         return null;
     }
 
+    /// <summary>The working link to a node that announces an address at which it is silent; null if there is none.</summary>
+    public Peer? DetourTo(string announced, long nowMs)
+    {
+        foreach (Peer peer in Volatile.Read(ref _peers))
+        {
+            if (peer.Greeting?.PeerAddress == announced && At(peer.Name, announced)?.IsSilent(nowMs) == true)
+                return peer;
+        }
+
+        return null;
+    }
+
     /// <summary>Resets the backoff of dialling a node: it has dialled this one, so it can be dialled too.</summary>
     public void Encourage(string name)
     {

@@ -17,6 +17,8 @@ internal sealed class ScriptedOwnNode : IOwnNode
 
     public ISharedReads? CreateSharedReads(string? machine) => SharedReads;
 
+    public string? DetourTo(string address) => null;
+
     public bool Leads(string? machine) => false;
 
     public bool Serves(string? machine) => IsServing;

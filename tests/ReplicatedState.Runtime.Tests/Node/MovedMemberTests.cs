@@ -24,6 +24,25 @@ public sealed class MovedMemberTests
         cluster.AssertReplicasBecomeEqual();
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void A_member_that_answers_only_at_its_former_address_is_reported_once(bool isStillThere, int warnings)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode moved = cluster.Nodes.First(static node => !node.Leads());
+        TestNode other = cluster.Nodes.First(node => node != moved);
+        string former = moved.Address;
+        moved.Kill();
+        (moved.ListensAt, moved.Options) = (isStillThere ? former : null, moved.Options with { PeerAddress = "new:2" });
+        moved.Start();
+
+        cluster.RunFor(90_000);
+
+        Assert.Equal(warnings, other.Log.Count($"announces new:2, but this node reaches it only at {former}."));
+        Assert.Equal(isStillThere ? former : null, other.Running!.DetourTo("new:2"));
+    }
+
     [Fact]
     public void Two_members_that_both_moved_learn_each_others_address_from_the_third()
     {

@@ -18,7 +18,7 @@ internal sealed class TestNode(TestCluster cluster, NodeOptions options)
     public string Address => ListensAt ?? Options.PeerAddress;
 
     /// <summary>The node's real address, if it announces another.</summary>
-    public string? ListensAt { get; init; }
+    public string? ListensAt { get; set; }
 
     public NodeOptions Options { get; set; } = options;
 
