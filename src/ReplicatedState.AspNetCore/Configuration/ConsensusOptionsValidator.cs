@@ -90,7 +90,7 @@ internal static class ConsensusOptionsValidator
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' must be a host alone, and its port stands beside it");
             else if (peer.Address.Length == 0 || (IPAddress.TryParse(peer.Address, out IPAddress? address) && IsWildcard(address)))
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' is no address that other nodes can reach");
-            else if (!IsHost(peer.Address))
+            else if (!IsHost(peer.Address) && (peer.Id != options.NodeId || options.AdvertiseAddr.Length == 0))
                 report.Refuse($"peers: the address '{peer.Address}' of '{peer.Id}' {NoHost}");
             if (peer.Port == 0)
                 report.Refuse($"peers: '{peer.Id}' has no port: add \"port\" beside its address");

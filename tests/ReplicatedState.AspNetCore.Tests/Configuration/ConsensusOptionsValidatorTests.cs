@@ -43,6 +43,11 @@ public sealed class ConsensusOptionsValidatorTests
         Configured.Environment(("CONSENSUS_ADVERTISE_ADDR", host)).RefusedWith($"advertise_addr: '{host}' is no host name or IP address");
     }
 
+    [Fact]
+    public void The_host_of_the_own_entry_may_be_a_placeholder_beside_an_advertised_address() =>
+        Configured.Environment(("CONSENSUS_NODE_ID", "n1"), ("CONSENSUS_PEERS", "n1=$HOST:7001"), ("CONSENSUS_ADVERTISE_ADDR", "n1"))
+            .Accepted();
+
     [Theory]
     [InlineData("bank_node_1")]
     [InlineData("_node.Example.com.")]
