@@ -6,7 +6,6 @@ using ReplicatedState.AspNetCore.Calls;
 using ReplicatedState.AspNetCore.Configuration;
 using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.InProcess;
-using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Json;
 using ReplicatedState.Runtime.Node;
 
@@ -110,8 +109,7 @@ internal sealed class ConsensusService(ConsensusParts parts, string? group) : IC
     public ConsensusStats GetStats()
     {
         NodeStatus status = parts.Node.Status;
-        DataSizes sizes = parts.Stats.Measure() ?? DataSizes.None;
-        return parts.Stats.Describe(status, parts.Cluster.Find(status, group), isNamed: group is not null, sizes);
+        return parts.Stats.Describe(status, parts.Cluster.Find(status, group), isNamed: group is not null, parts.Stats.Measure());
     }
 
     /// <inheritdoc/>

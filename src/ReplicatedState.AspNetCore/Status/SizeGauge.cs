@@ -1,7 +1,7 @@
 namespace ReplicatedState.AspNetCore.Status;
 
 /// <summary>Measures the node's files for a status, which matters most when the disk hangs. Safe for concurrent use.</summary>
-internal sealed class SizeGauge(Func<DataSizes?> measure, TimeProvider time)
+internal sealed class SizeGauge(Func<DataSizes> measure, TimeProvider time)
 {
     /// <summary>Well below the time for which rsctl waits for a status.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -9,12 +9,12 @@ internal sealed class SizeGauge(Func<DataSizes?> measure, TimeProvider time)
     private volatile DataSizes _last = DataSizes.None;
     private volatile Task _overdue = Task.CompletedTask;
 
-    /// <summary>The current sizes; the last known ones if a measurement fails, or is overdue: further threads would get stuck.</summary>
+    /// <summary>The current sizes; the last known ones while a measurement is overdue, so that no further threads get stuck.</summary>
     public async Task<DataSizes> MeasureAsync()
     {
         if (!_overdue.IsCompleted)
             return _last;
-        Task<DataSizes> measuring = Task.Run(() => _last = measure() ?? _last);
+        Task<DataSizes> measuring = Task.Run(() => _last = measure());
         try
         {
             return await measuring.WaitAsync(Patience, time).ConfigureAwait(false);

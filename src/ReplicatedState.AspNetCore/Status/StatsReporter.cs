@@ -14,8 +14,10 @@ internal sealed class StatsReporter(NodeConfiguration configuration, IClock cloc
         typeof(StatsReporter).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0]
         ?? "";
 
-    /// <summary>Measures the files of the node's data directory.</summary>
-    public DataSizes? Measure() => DataSizes.Measure(configuration.Options.Storage.Path);
+    private volatile DataSizes _last = DataSizes.None;
+
+    /// <summary>Measures the files of the node's data directory. If a folder can't be listed, these are the last known sizes.</summary>
+    public DataSizes Measure() => _last = DataSizes.Measure(configuration.Options.Storage.Path) ?? _last;
 
     /// <summary>Describes a node.</summary>
     /// <param name="status">The node's status.</param>

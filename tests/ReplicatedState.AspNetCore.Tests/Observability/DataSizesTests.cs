@@ -50,13 +50,27 @@ public sealed class DataSizesTests
     }
 
     [Fact]
-    public async Task A_status_gets_the_last_sizes_if_a_folder_cannot_be_listed()
+    public async Task A_folder_that_cannot_be_listed_keeps_its_last_size()
     {
-        var results = new Queue<DataSizes?>([DataSizes.None with { LogBytes = 7 }, null]);
-        var gauge = new SizeGauge(results.Dequeue, new FakeTimeProvider());
-        await gauge.MeasureAsync();
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems have other limits for paths.");
+        await using var node = new ObservedNode("n1");
+        await node.StartAsync();
+        StatsReporter stats = node.Get<StatsReporter>();
+        await node.StopAsync();
+        DataSizes before = stats.Measure();
 
-        Assert.Equal(7, (await gauge.MeasureAsync()).LogBytes);
+        // A path that is too long fails for root too. It can only be made of two halves.
+        string half = string.Join('/', Enumerable.Repeat(new string('x', 255), 10));
+        (string outside, string inside) = (Path.Combine(node.Data, "deep"), Path.Combine(node.Data, "snap", half, "deep"));
+        Directory.CreateDirectory(Path.Combine(outside, half));
+        Directory.CreateDirectory(Path.GetDirectoryName(inside)!);
+        Directory.Move(outside, inside);
+        (DataSizes? measured, DataSizes reported) = (DataSizes.Measure(node.Data), stats.Measure());
+        Directory.Move(inside, outside);
+
+        Assert.Null(measured);
+        Assert.Same(before, reported);
+        Assert.True(before.LogBytes > 0);
     }
 
     [Fact]
