@@ -17,7 +17,7 @@ internal sealed record ConnectionSettings
     /// <summary>Chooses among the addresses of the dialled name; null if all are the same node's.</summary>
     public HostChoice? Choice { get; init; }
 
-    /// <summary>Returns <c>host:port</c> to connect to in place of the dialled one, or null. TLS still checks the dialled name.</summary>
+    /// <summary>Returns <c>host:port</c> to connect to in place of the dialled one, or null.</summary>
     public Func<string?>? Detour { get; init; }
 
     /// <summary>TLS as the framework configures it, above what the connector does; null for none.</summary>

@@ -22,6 +22,8 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
     public async ValueTask<Stream> ConnectAsync(
         DnsEndPoint host, ConnectionSettings? settings, bool isHttp2, CancellationToken cancellation)
     {
+        if (settings?.Detour?.Invoke() is { } address && Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? detour))
+            host = new DnsEndPoint(detour.IdnHost, detour.Port);
         Stream connection = await OpenAsync(host, settings, isHttp2, cancellation).ConfigureAwait(false);
         if (tls is null)
             return connection;
@@ -39,8 +41,6 @@ internal sealed class NodeConnector(TlsConnector? tls, bool mayFallBack = false)
 
     private async Task<Stream> OpenAsync(DnsEndPoint host, ConnectionSettings? settings, bool isHttp2, CancellationToken cancellation)
     {
-        if (settings?.Detour?.Invoke() is { } address && Uri.TryCreate($"http://{address}", UriKind.Absolute, out Uri? detour))
-            host = new DnsEndPoint(detour.IdnHost, detour.Port);
         NetworkStream connection = await NodeSocket.ConnectAsync(host, settings, cancellation).ConfigureAwait(false);
         Socket = connection.Socket;
         if (isHttp2 || settings is { LimitsUnsentBytes: true })

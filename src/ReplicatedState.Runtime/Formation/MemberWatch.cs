@@ -16,7 +16,7 @@ internal sealed class MemberWatch(
 {
     private const int AwayMs = 30_000;
     private readonly HashSet<RaftId> _away = [];
-    private readonly HashSet<RaftId> _detoured = [];
+    private readonly Dictionary<RaftId, long> _detourWarningsAtMs = [];
     private SystemState _seen = SystemState.Empty;
     private string? _apart;
     private bool _wasMember;
@@ -77,11 +77,11 @@ internal sealed class MemberWatch(
     {
         if (peers.Find(member.Id) is not { } peer)
             return;
+        WarnOfDetour(member, peer, nowMs);
         if (peer.IsConnected)
         {
             if (_away.Remove(member.Id))
                 node.Log.MemberBack(member.Name);
-            WarnOfDetour(member, peer, nowMs);
         }
         else if (peer.IsSilent(nowMs, AwayMs) && _away.Add(member.Id))
         {
@@ -92,13 +92,18 @@ internal sealed class MemberWatch(
     /// <summary>The working link hides a wrong address, until a client is sent there or the other address is forgotten.</summary>
     private void WarnOfDetour(Member member, Peer working, long nowMs)
     {
-        if (working.Address == member.PeerAddress)
-            _detoured.Remove(member.Id);
-        else if (working.Greeting?.PeerAddress == member.PeerAddress
-            && peers.At(member.Name, member.PeerAddress) is { } announced
-            && announced.IsSilent(nowMs, AwayMs)
-            && _detoured.Add(member.Id))
-            node.Log.MemberDetoured(member.Name, member.PeerAddress, working.Address, announced.Trouble ?? "it doesn't answer");
+        if (working.Greeting?.PeerAddress != member.PeerAddress
+            || peers.At(member.Name, member.PeerAddress) is not { IsConnected: false } announced)
+        {
+            _detourWarningsAtMs.Remove(member.Id);
+            return;
+        }
+
+        // The time of an outage doesn't count: afterwards, another address of the member may just answer first.
+        if (_detourWarningsAtMs.TryAdd(member.Id, nowMs + AwayMs) || nowMs < _detourWarningsAtMs[member.Id])
+            return;
+        _detourWarningsAtMs[member.Id] = long.MaxValue;
+        node.Log.MemberDetoured(member.Name, member.PeerAddress, working.Address, announced.Trouble ?? "it doesn't answer");
     }
 
     /// <summary>

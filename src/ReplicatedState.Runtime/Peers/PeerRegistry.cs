@@ -43,13 +43,11 @@ internal sealed class PeerRegistry
     /// <summary>The working link to a node that announces an address at which it is silent; null if there is none.</summary>
     public Peer? DetourTo(string announced, long nowMs)
     {
-        foreach (Peer peer in Volatile.Read(ref _peers))
-        {
-            if (peer.Greeting?.PeerAddress == announced && At(peer.Name, announced)?.IsSilent(nowMs) == true)
-                return peer;
-        }
-
-        return null;
+        // If two members announce the address, calls to it may be meant for the one that really is there.
+        Peer[] peers = Volatile.Read(ref _peers);
+        return Array.FindAll(peers, peer => peer.Address == announced) is [var only] && only.IsSilent(nowMs)
+            ? Array.Find(peers, peer => peer.Name == only.Name && peer.Greeting?.PeerAddress == announced)
+            : null;
     }
 
     /// <summary>Resets the backoff of dialling a node: it has dialled this one, so it can be dialled too.</summary>

@@ -44,6 +44,39 @@ public sealed class MovedMemberTests
     }
 
     [Fact]
+    public void Calls_to_a_member_are_not_diverted_to_one_that_announces_its_address()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        (TestNode observer, TestNode owner, TestNode wrong) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        wrong.Kill();
+        (wrong.ListensAt, wrong.Options) = (wrong.Address, wrong.Options with { PeerAddress = owner.Address });
+        wrong.Start();
+
+        cluster.RunUntil(() => observer.Log.Count($"'{wrong.Name}' announces {owner.Address}") == 1, withinMs: 90_000);
+
+        Assert.Null(observer.Running!.DetourTo(owner.Address));
+    }
+
+    [Fact]
+    public void The_outage_of_a_member_does_not_count_towards_the_warning_of_its_address()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        (TestNode observer, TestNode wrong) = (cluster.Nodes[0], cluster.Nodes[2]);
+        wrong.Kill();
+        (wrong.ListensAt, wrong.Options) = (wrong.Address, wrong.Options with { PeerAddress = "new:2" });
+        wrong.Start();
+        cluster.RunUntil(() => observer.Running!.DetourTo("new:2") is not null);
+        wrong.Kill();
+        cluster.RunFor(60_000);
+
+        wrong.Start();
+        cluster.RunUntil(() => observer.Running!.DetourTo("new:2") is not null);
+        cluster.RunFor(10_000);
+
+        Assert.Equal(0, observer.Log.Count("announces new:2"));
+    }
+
+    [Fact]
     public void Two_members_that_both_moved_learn_each_others_address_from_the_third()
     {
         TestCluster cluster = TestCluster.Formed(3);
