@@ -7,11 +7,11 @@
 # INSTANCES=64 gives this project so many machine instances, among which the rows "own" divide their keys.
 # BASELINE names the system that the ratios compare with, instead of dotnext.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
-# direct (journal, with a session in place of the client), unsynced (tcp, acknowledging before it syncs) and spinning (grpc, with
-# .NET's default for its thread pool; only on request).
+# and, only on request, direct (journal, with a session in place of the client), unsynced (tcp, acknowledging before it syncs) and
+# spinning (grpc, with .NET's default for its thread pool). uncapped is journal with .NET's default for the heap's youngest generation.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp journal native direct unsynced dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp journal native uncapped dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
@@ -26,7 +26,7 @@ trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | direct | unsynced | spinning | dotnext | kommander | bare | unreplicated) ;;
+    grpc | tcp | journal | direct | unsynced | spinning | uncapped | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -52,6 +52,7 @@ run() {
     direct) KV_DIRECT=true CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     unsynced) CONSENSUS_STORAGE__SYNC_WRITES=false exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     spinning) DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0x400 exec dotnet "$ours" "${place[@]}" --transport grpc ;;
+    uncapped) DOTNET_GCGen0MaxBudget=0 CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     native) CONSENSUS_STORAGE__TYPE=journal exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
     hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;
     etcd) exec etcd --name "n$2" --data-dir "$data/$1$2" --logger zap --log-level error \

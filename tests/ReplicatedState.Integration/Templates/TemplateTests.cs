@@ -18,6 +18,7 @@ public sealed class TemplateTests(PackedFeed feed)
         await dotnet.RunAsync(orders, "build", "-warnaserror");
         Assert.Contains("Passed!", await dotnet.RunAsync(orders, "test", "--no-build"), StringComparison.Ordinal);
         await RunServiceAsync(dotnet, orders);
+        await AssertYoungestGenerationIsLimitedAsync(dotnet, Path.Combine(orders, "src", "Orders"));
     }
 
     /// <summary>Even when it is compiled just in time, such a service can't use reflection for JSON.</summary>
@@ -48,6 +49,18 @@ public sealed class TemplateTests(PackedFeed feed)
         await dotnet.RunAsync(work, "new", "replicated-service", "-n", name, "-o", "shop");
 
         await dotnet.RunAsync(Path.Combine(work, "shop"), "build", "-warnaserror");
+    }
+
+    private static async Task AssertYoungestGenerationIsLimitedAsync(DotnetCommand dotnet, string project)
+    {
+        const string Setting = "System.GC.Gen0MaxBudget";
+        string built = Directory.GetFiles(Path.Combine(project, "bin"), "Orders.runtimeconfig.json", SearchOption.AllDirectories).Single();
+        Assert.Contains($"\"{Setting}\": 16777216", await File.ReadAllTextAsync(built), StringComparison.Ordinal);
+        foreach (string choice in (string[])["-p:ReplicatedStateGen0MaxBytes=0", "-p:ServerGarbageCollection=true"])
+        {
+            string settings = await dotnet.RunAsync(project, "msbuild", "-getItem:RuntimeHostConfigurationOption", choice);
+            Assert.DoesNotContain(Setting, settings, StringComparison.Ordinal);
+        }
     }
 
     /// <summary>A watcher of the content root would handle every write to the default data directory.</summary>
