@@ -7,11 +7,12 @@
 # INSTANCES=64 gives this project so many machine instances, among which the rows "own" divide their keys.
 # BASELINE names the system that the ratios compare with, instead of dotnext.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
-# and, only on request, direct (journal, with a session in place of the client), unsynced (tcp, acknowledging before it syncs) and
-# spinning (grpc, with .NET's default for its thread pool). uncapped is journal with .NET's default for the heap's youngest generation.
+# lean (journal, with the collector set to save memory), and, only on request, direct (journal, with a session in place of the client),
+# unsynced (tcp, acknowledging before it syncs), spinning (grpc, with .NET's default for its thread pool) and uncapped (journal, with
+# .NET's default for the heap's youngest generation).
 set -euo pipefail
 cd "$(dirname "$0")/.."
-systems=${SYSTEMS:-grpc tcp journal native uncapped dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
+systems=${SYSTEMS:-grpc tcp journal native lean dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
 refuse() { echo "$1" >&2; exit 1; }
 build() { dotnet build "$1" -c Release --nologo -v quiet >&2; }
 
@@ -26,7 +27,7 @@ trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | direct | unsynced | spinning | uncapped | dotnext | kommander | bare | unreplicated) ;;
+    grpc | tcp | journal | lean | direct | unsynced | spinning | uncapped | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -49,6 +50,8 @@ run() {
   case $1 in
     grpc | tcp) exec dotnet "$ours" "${place[@]}" --transport "$1" ;;
     journal) CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
+    lean) DOTNET_GCGen0MaxBudget=400000 DOTNET_GCConserveMemory=7 CONSENSUS_STORAGE__TYPE=journal \
+      exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     direct) KV_DIRECT=true CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     unsynced) CONSENSUS_STORAGE__SYNC_WRITES=false exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     spinning) DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0x400 exec dotnet "$ours" "${place[@]}" --transport grpc ;;
