@@ -9,4 +9,7 @@ public sealed class StorageFailedException(string message, Exception? innerExcep
 
     /// <summary>True if the device has no space left for the write, or a quota is used up.</summary>
     public bool IsOutOfSpace { get; init; }
+
+    /// <summary>True if a file couldn't be opened because the process or the system has no free file descriptor.</summary>
+    internal bool IsOutOfDescriptors { get; init; }
 }

@@ -126,5 +126,9 @@ internal sealed class SpaceWatch(NodeContext node, DiskSpace space, DataDirector
         {
             OnRefused(refusal.Message);
         }
+        catch (StorageFailedException shortage) when (shortage.IsOutOfDescriptors)
+        {
+            // The log's files are open, so the node can go on. The reserve grows at a later check.
+        }
     }
 }

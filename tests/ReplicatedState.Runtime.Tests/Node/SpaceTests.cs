@@ -148,6 +148,29 @@ public sealed class SpaceTests
         Assert.False(node.Disk.FileExists(Reserve));
     }
 
+    [Theory]
+    [InlineData(23, false)] // ENFILE
+    [InlineData(24, false)] // EMFILE
+    [InlineData(5, true)] // EIO
+    public void The_reserve_waits_for_a_free_file_descriptor_and_other_errors_stop_the_node(int errno, bool stops)
+    {
+        var cluster = new TestCluster(1);
+        TestNode node = cluster.Nodes[0];
+        node.Options = node.Options with { Storage = node.Options.Storage with { ReserveBytes = 64 * MiB } };
+        node.Start();
+        cluster.RunUntil(() => cluster.IsSettled);
+        int refusals = 0;
+        node.OnOpeningFile = path =>
+        {
+            if (path == Reserve && ++refusals <= 3)
+                throw PosixError.From(errno, "open the file", path);
+        };
+
+        cluster.RunUntil(() => node.Running!.Failure is not null || LengthOf(node.Disk, Reserve) == 64 * MiB);
+
+        Assert.Equal((stops, stops), (node.Running!.Failure is not null, refusals <= 3));
+    }
+
     [Fact]
     public void Configuring_a_smaller_reserve_frees_space()
     {

@@ -41,6 +41,7 @@ internal static class PosixError
         new($"Can't {what}: {path}: {Marshal.GetPInvokeErrorMessage(errno)} (errno {errno}).{WayOut(errno)}", cause)
         {
             IsOutOfSpace = errno == NoSpace || errno == QuotaExceeded,
+            IsOutOfDescriptors = errno is TooManyFiles or TooManyFilesInSystem,
         };
 
     /// <summary>Whether the file system doesn't know a command of fcntl, and so has done nothing.</summary>
