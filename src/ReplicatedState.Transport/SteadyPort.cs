@@ -43,7 +43,10 @@ internal sealed partial class SteadyPort(IConnectionListenerFactory port, TimePr
                         LogNotAccepting(logger, EndPoint, failure!.Message);
                     if (failure is not null)
                         await Task.Delay(DelayAfterFailure, time, cancellationToken).ConfigureAwait(false);
-                    return WatchedByKernel(await listener.AcceptAsync(cancellationToken).ConfigureAwait(false));
+                    ValueTask<ConnectionContext?> accepting = listener.AcceptAsync(cancellationToken);
+                    if (!accepting.IsCompleted)
+                        failures = 0; // the port works, also if only probes come, which reset their connections
+                    return WatchedByKernel(await accepting.ConfigureAwait(false));
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {

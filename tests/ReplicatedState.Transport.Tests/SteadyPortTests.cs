@@ -33,6 +33,20 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Equal(warnings, log.Lines.Count(static line => line.Text.Contains("can't accept", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task Failures_are_not_logged_if_the_port_waits_between_them()
+    {
+        using var log = new ListLogger();
+        await using IConnectionListener port =
+            await ListenAsync(SteadyPort.FailuresBeforeWarning + 1, log.CreateLogger("port"), failsAfterMs: 1);
+        using var dialled = new TcpClient("127.0.0.1", ((IPEndPoint)port.EndPoint).Port);
+
+        await using ConnectionContext? accepted = await port.AcceptAsync().AsTask().WaitAsync(Wait.Limit);
+
+        Assert.NotNull(accepted);
+        Assert.DoesNotContain(log.Lines, static line => line.Text.Contains("can't accept", StringComparison.Ordinal));
+    }
+
     /// <summary>As without a free file descriptor, which a test can't cause in a process that it shares.</summary>
     [Fact]
     public async Task A_lasting_failure_of_the_system_call_is_logged()
@@ -74,16 +88,18 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Null(await accepted.WaitAsync(Wait.Limit));
     }
 
-    private ValueTask<IConnectionListener> ListenAsync(int failures, ILogger? logger = null, EndPoint? endpoint = null)
+    private ValueTask<IConnectionListener> ListenAsync(
+        int failures, ILogger? logger = null, EndPoint? endpoint = null, int failsAfterMs = 0)
     {
         IConnectionListenerFactory real = IsTcp
             ? new TcpPort()
             : new KestrelPort(new SocketTransportOptions(), NullLoggerFactory.Instance);
-        return new SteadyPort(new FailingPort(real, failures), TimeProvider.System, logger ?? NullLogger.Instance)
+        return new SteadyPort(new FailingPort(real, failures, failsAfterMs), TimeProvider.System, logger ?? NullLogger.Instance)
             .BindAsync(endpoint ?? new IPEndPoint(IPAddress.Loopback, 0));
     }
 
-    private sealed class FailingPort(IConnectionListenerFactory real, int failures) : IConnectionListenerFactory, IConnectionListener
+    private sealed class FailingPort(IConnectionListenerFactory real, int failures, int failsAfterMs)
+        : IConnectionListenerFactory, IConnectionListener
     {
         private IConnectionListener? _listener;
 
@@ -95,8 +111,13 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
             return this;
         }
 
-        public ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default) =>
-            failures-- > 0 ? throw new InsufficientMemoryException() : _listener!.AcceptAsync(cancellationToken);
+        public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
+        {
+            if (failures-- <= 0)
+                return await _listener!.AcceptAsync(cancellationToken);
+            await Task.Delay(failsAfterMs, cancellationToken);
+            throw new InsufficientMemoryException();
+        }
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => _listener!.UnbindAsync(cancellationToken);
 
