@@ -109,7 +109,7 @@ internal sealed class ConsensusService(ConsensusParts parts, string? group) : IC
     public ConsensusStats GetStats()
     {
         NodeStatus status = parts.Node.Status;
-        return parts.Stats.Describe(status, parts.Cluster.Find(status, group), isNamed: group is not null, parts.Stats.Measure());
+        return parts.Stats.Describe(status, parts.Cluster.Find(status, group), isNamed: group is not null, parts.Stats.Sizes.Measure());
     }
 
     /// <inheritdoc/>

@@ -1,7 +1,7 @@
 namespace ReplicatedState.AspNetCore.Status;
 
 /// <summary>Measures the node's files for a status, which matters most when the disk hangs. Safe for concurrent use.</summary>
-internal sealed class SizeGauge(Func<DataSizes> measure, TimeProvider time)
+internal sealed class SizeGauge(Func<DataSizes?> measure, TimeProvider time)
 {
     /// <summary>Well below the time for which rsctl waits for a status.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
@@ -9,12 +9,18 @@ internal sealed class SizeGauge(Func<DataSizes> measure, TimeProvider time)
     private volatile DataSizes _last = DataSizes.None;
     private volatile Task _overdue = Task.CompletedTask;
 
-    /// <summary>The current sizes; the last known ones while a measurement is overdue, so that no further threads get stuck.</summary>
+    /// <summary>
+    /// The current sizes. They are the last known ones if a folder can't be listed, and while a measurement is overdue, so that no further
+    /// threads get stuck.
+    /// </summary>
+    public DataSizes Measure() => _overdue.IsCompleted ? _last = measure() ?? _last : _last;
+
+    /// <summary>The same, but after <see cref="Patience"/> the measurement is overdue.</summary>
     public async Task<DataSizes> MeasureAsync()
     {
         if (!_overdue.IsCompleted)
             return _last;
-        Task<DataSizes> measuring = Task.Run(() => _last = measure());
+        Task<DataSizes> measuring = Task.Run(Measure);
         try
         {
             return await measuring.WaitAsync(Patience, time).ConfigureAwait(false);

@@ -14,10 +14,8 @@ internal sealed class StatsReporter(NodeConfiguration configuration, IClock cloc
         typeof(StatsReporter).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion.Split('+')[0]
         ?? "";
 
-    private volatile DataSizes _last = DataSizes.None;
-
-    /// <summary>Measures the files of the node's data directory. If a folder can't be listed, these are the last known sizes.</summary>
-    public DataSizes Measure() => _last = DataSizes.Measure(configuration.Options.Storage.Path) ?? _last;
+    /// <summary>Measures the files of the node's data directory.</summary>
+    public SizeGauge Sizes { get; } = new(() => DataSizes.Measure(configuration.Options.Storage.Path), TimeProvider.System);
 
     /// <summary>Describes a node.</summary>
     /// <param name="status">The node's status.</param>

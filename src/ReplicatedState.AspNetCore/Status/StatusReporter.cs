@@ -7,8 +7,6 @@ namespace ReplicatedState.AspNetCore.Status;
 /// <summary>Converts the node's status to the format of the HTTP interface.</summary>
 internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
 {
-    private readonly SizeGauge _sizes = new(stats.Measure, TimeProvider.System);
-
     /// <summary>
     /// Reports the node's current status. The state hash is included only on request, because computing it reads the whole state.
     /// </summary>
@@ -23,7 +21,7 @@ internal sealed class StatusReporter(StatsReporter stats, ReplicatedNode node)
         }
 
         GroupStatus? main = GroupSelection.Main(groups);
-        DataSizes sizes = await _sizes.MeasureAsync().ConfigureAwait(false);
+        DataSizes sizes = await stats.Sizes.MeasureAsync().ConfigureAwait(false);
         GroupReport[] reports = [.. groups.Select(group => ReportOf(status, group, sizes.Newest.GetValueOrDefault(group.Group.Value)))];
         GroupReport? mainReport = main is null ? null : reports[Array.IndexOf(groups, main)];
         int active = status.Members.Count(member => member.IsConnected);

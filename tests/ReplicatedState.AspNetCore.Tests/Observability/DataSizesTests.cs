@@ -55,9 +55,9 @@ public sealed class DataSizesTests
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Other systems have other limits for paths.");
         await using var node = new ObservedNode("n1");
         await node.StartAsync();
-        StatsReporter stats = node.Get<StatsReporter>();
+        SizeGauge gauge = node.Get<StatsReporter>().Sizes;
         await node.StopAsync();
-        DataSizes before = stats.Measure();
+        DataSizes before = gauge.Measure();
 
         // A path that is too long fails for root too. It can only be made of two halves.
         string half = string.Join('/', Enumerable.Repeat(new string('x', 255), 10));
@@ -65,7 +65,7 @@ public sealed class DataSizesTests
         Directory.CreateDirectory(Path.Combine(outside, half));
         Directory.CreateDirectory(Path.GetDirectoryName(inside)!);
         Directory.Move(outside, inside);
-        (DataSizes? measured, DataSizes reported) = (DataSizes.Measure(node.Data), stats.Measure());
+        (DataSizes? measured, DataSizes reported) = (DataSizes.Measure(node.Data), gauge.Measure());
         Directory.Move(inside, outside);
 
         Assert.Null(measured);
@@ -87,6 +87,7 @@ public sealed class DataSizesTests
 
         Assert.Equal(1, (await hanging).LogBytes);
         Assert.True(gauge.MeasureAsync() is { IsCompletedSuccessfully: true, Result.LogBytes: 1 });
+        Assert.Equal(1, (await Task.Run(gauge.Measure).WaitAsync(TimeSpan.FromMinutes(1))).LogBytes);
         disk.Set();
         await Eventually.HoldsAsync("a new measurement", async () => (await gauge.MeasureAsync()).LogBytes == 3, static () => "");
 
