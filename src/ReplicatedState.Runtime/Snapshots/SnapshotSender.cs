@@ -47,7 +47,14 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
         }
 
         _waiting.RemoveAll(waiting => waiting.Client.Id == client.Id && waiting.To == to);
-        _waiting.Add(new Request(client, to, position, files.SizeOf(client.Id, position)));
+        try
+        {
+            _waiting.Add(new Request(client, to, position, files.SizeOf(client.Id, position)));
+        }
+        catch (StorageFailedException shortage) when (shortage.IsOutOfDescriptors)
+        {
+            Postpone(client, to, shortage.Message);
+        }
     }
 
     /// <summary>Handles a follower's answer.</summary>
@@ -96,7 +103,14 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
                 continue;
             Request next = _waiting[i];
             _waiting.RemoveAt(i--);
-            Start(next);
+            try
+            {
+                Start(next);
+            }
+            catch (StorageFailedException shortage) when (shortage.IsOutOfDescriptors)
+            {
+                Postpone(next.Client, next.To, shortage.Message);
+            }
         }
     }
 
@@ -213,6 +227,15 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
     {
         log.Trouble(group, to, damaged.Message);
         _refusals[(group, to)] = new Refusal(damaged.Message, nowMs + PauseAfterRefusalMs);
+    }
+
+    /// <summary>A file that can't be opened for the moment is no reason to stop a leader. The core asks again.</summary>
+    private void Postpone(ISnapshotClient client, RaftId to, string reason)
+    {
+        if (_refusals.GetValueOrDefault((client.Id, to)).Reason != reason)
+            log.Trouble(client.Id, to, reason);
+        _refusals[(client.Id, to)] = new Refusal(reason, node.Clock.MonotonicMs + PauseAfterRefusalMs);
+        client.OnSnapshotSent(to, arrived: false);
     }
 
     private void OnRefused(OutgoingTransfer transfer, string reason, long nowMs)

@@ -130,6 +130,30 @@ public sealed class RefusedTransferTests
         CatchUp(cluster, straggler);
     }
 
+    [Theory]
+    [InlineData(1)] // for the size
+    [InlineData(2)] // for the check
+    [InlineData(3)] // for the chunks
+    public void A_leader_without_a_free_file_descriptor_sends_its_snapshot_later(int firstFailingOpen)
+    {
+        const int TooManyFiles = 24;
+        TestCluster cluster = WithStraggler(out TestNode straggler);
+        (TestNode leader, int opens) = (cluster.Leader, 0);
+        leader.OnOpeningFile = path =>
+        {
+            if (path.StartsWith($"/data/snap/{leader.Group()!.Group}/", StringComparison.Ordinal) && ++opens >= firstFailingOpen)
+                throw PosixError.From(TooManyFiles, "open the file", path);
+        };
+        straggler.Start();
+
+        cluster.RunFor(20_000);
+
+        Assert.Null(leader.Running!.Failure);
+        Assert.Equal(1, leader.Log.Count("errno 24"));
+        leader.OnOpeningFile = null;
+        CatchUp(cluster, straggler);
+    }
+
     /// <summary>Starts the straggler without space, and returns the leader's file once its offer was refused.</summary>
     private static string RefuseOffer(TestCluster cluster, TestNode straggler, out TransferObserver observer)
     {
