@@ -27,6 +27,10 @@ internal sealed partial class SteadyPort(IConnectionListenerFactory port, TimePr
             + "Check the process's limits of open files and memory. Reason: {Reason}")]
     private static partial void LogNotAccepting(ILogger logger, EndPoint endpoint, string reason);
 
+    /// <summary>.NET words the process's limit of open files as the system's.</summary>
+    private static string ReasonOf(Exception failure) =>
+        failure is SocketException { SocketErrorCode: SocketError.TooManyOpenSockets } ? "Too many open files" : failure.Message;
+
     private sealed class Listener(IConnectionListener listener, TimeProvider time, ILogger logger) : IConnectionListener
     {
         public EndPoint EndPoint => listener.EndPoint;
@@ -40,7 +44,7 @@ internal sealed partial class SteadyPort(IConnectionListenerFactory port, TimePr
                 {
                     // Logging and waiting need memory too, so they are inside.
                     if (failures == FailuresBeforeWarning)
-                        LogNotAccepting(logger, EndPoint, failure!.Message);
+                        LogNotAccepting(logger, EndPoint, ReasonOf(failure!));
                     if (failure is not null)
                         await Task.Delay(DelayAfterFailure, time, cancellationToken).ConfigureAwait(false);
                     ValueTask<ConnectionContext?> accepting = listener.AcceptAsync(cancellationToken);
