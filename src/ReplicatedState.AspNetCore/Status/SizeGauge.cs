@@ -13,14 +13,14 @@ internal sealed class SizeGauge(Func<DataSizes?> measure, TimeProvider time)
     /// The current sizes. They are the last known ones if a folder can't be listed, and while a measurement is overdue, so that no further
     /// threads get stuck.
     /// </summary>
-    public DataSizes Measure() => _overdue.IsCompleted ? _last = measure() ?? _last : _last;
+    public DataSizes Measure() => _overdue.IsCompleted ? Refresh() : _last;
 
     /// <summary>The same, but after <see cref="Patience"/> the measurement is overdue.</summary>
     public async Task<DataSizes> MeasureAsync()
     {
         if (!_overdue.IsCompleted)
             return _last;
-        Task<DataSizes> measuring = Task.Run(Measure);
+        Task<DataSizes> measuring = Task.Run(Refresh);
         try
         {
             return await measuring.WaitAsync(Patience, time).ConfigureAwait(false);
@@ -31,4 +31,6 @@ internal sealed class SizeGauge(Func<DataSizes?> measure, TimeProvider time)
             return _last;
         }
     }
+
+    private DataSizes Refresh() => _last = measure() ?? _last;
 }

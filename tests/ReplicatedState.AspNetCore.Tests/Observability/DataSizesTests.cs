@@ -74,6 +74,23 @@ public sealed class DataSizesTests
     }
 
     [Fact]
+    public async Task A_measurement_that_is_overdue_before_it_begins_still_takes_place()
+    {
+        // A test can't choose when the pool starts a task, so the timeout races with many.
+        for (int attempt = 0; attempt < 200; attempt++)
+        {
+            var time = new FakeTimeProvider();
+            var measured = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var gauge = new SizeGauge(() => measured.TrySetResult() ? DataSizes.None : null, time);
+
+            Task<DataSizes> status = gauge.MeasureAsync();
+            time.Advance(SizeGauge.Patience);
+
+            await Task.WhenAll(status, measured.Task).WaitAsync(TimeSpan.FromMinutes(1));
+        }
+    }
+
+    [Fact]
     public async Task While_the_disk_hangs_a_status_gets_the_last_sizes_and_starts_no_further_measurement()
     {
         using var disk = new ManualResetEventSlim(initialState: true);
