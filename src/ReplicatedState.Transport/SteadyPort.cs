@@ -40,6 +40,7 @@ internal sealed partial class SteadyPort(IConnectionListenerFactory port, TimePr
             Exception? failure = null;
             for (long failures = 0; ; failures++)
             {
+                bool hasWaited = false;
                 try
                 {
                     // Logging and waiting need memory too, so they are inside.
@@ -48,13 +49,14 @@ internal sealed partial class SteadyPort(IConnectionListenerFactory port, TimePr
                     if (failure is not null)
                         await Task.Delay(DelayAfterFailure, time, cancellationToken).ConfigureAwait(false);
                     ValueTask<ConnectionContext?> accepting = listener.AcceptAsync(cancellationToken);
-                    if (!accepting.IsCompleted)
-                        failures = 0; // the port works, also if only probes come, which reset their connections
+                    hasWaited = !accepting.IsCompleted;
                     return WatchedByKernel(await accepting.ConfigureAwait(false));
                 }
                 catch (Exception e) when (!cancellationToken.IsCancellationRequested)
                 {
                     failure = e;
+                    if (hasWaited && e is SocketException)
+                        failures = 0; // the port works, also if only probes come, which reset their connections
                 }
             }
         }

@@ -33,18 +33,24 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         Assert.Equal(warnings, log.Lines.Count(static line => line.Text.Contains("can't accept", StringComparison.Ordinal)));
     }
 
-    [Fact]
-    public async Task Failures_are_not_logged_if_the_port_waits_between_them()
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public async Task Failures_with_waits_between_them_are_logged_unless_diallers_cause_them(bool areResets, int warnings)
     {
         using var log = new ListLogger();
         await using IConnectionListener port =
-            await ListenAsync(SteadyPort.FailuresBeforeWarning + 1, log.CreateLogger("port"), failsAfterMs: 1);
+            await ListenAsync(SteadyPort.FailuresBeforeWarning + 1, log.CreateLogger("port"), failure: async () =>
+            {
+                await Task.Delay(1);
+                return areResets ? new SocketException((int)SocketError.ConnectionReset) : new InsufficientMemoryException();
+            });
         using var dialled = new TcpClient("127.0.0.1", ((IPEndPoint)port.EndPoint).Port);
 
         await using ConnectionContext? accepted = await port.AcceptAsync().AsTask().WaitAsync(Wait.Limit);
 
         Assert.NotNull(accepted);
-        Assert.DoesNotContain(log.Lines, static line => line.Text.Contains("can't accept", StringComparison.Ordinal));
+        Assert.Equal(warnings, log.Lines.Count(static line => line.Text.Contains("can't accept", StringComparison.Ordinal)));
     }
 
     /// <summary>As without a free file descriptor, which a test can't cause in a process that it shares.</summary>
@@ -89,16 +95,16 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
     }
 
     private ValueTask<IConnectionListener> ListenAsync(
-        int failures, ILogger? logger = null, EndPoint? endpoint = null, int failsAfterMs = 0)
+        int failures, ILogger? logger = null, EndPoint? endpoint = null, Func<Task<Exception>>? failure = null)
     {
         IConnectionListenerFactory real = IsTcp
             ? new TcpPort()
             : new KestrelPort(new SocketTransportOptions(), NullLoggerFactory.Instance);
-        return new SteadyPort(new FailingPort(real, failures, failsAfterMs), TimeProvider.System, logger ?? NullLogger.Instance)
+        return new SteadyPort(new FailingPort(real, failures, failure), TimeProvider.System, logger ?? NullLogger.Instance)
             .BindAsync(endpoint ?? new IPEndPoint(IPAddress.Loopback, 0));
     }
 
-    private sealed class FailingPort(IConnectionListenerFactory real, int failures, int failsAfterMs)
+    private sealed class FailingPort(IConnectionListenerFactory real, int failures, Func<Task<Exception>>? failure)
         : IConnectionListenerFactory, IConnectionListener
     {
         private IConnectionListener? _listener;
@@ -115,8 +121,7 @@ public abstract class SteadyPortTests(bool isTcp) : EveryTransport(isTcp)
         {
             if (failures-- <= 0)
                 return await _listener!.AcceptAsync(cancellationToken);
-            await Task.Delay(failsAfterMs, cancellationToken);
-            throw new InsufficientMemoryException();
+            throw failure is null ? new InsufficientMemoryException() : await failure();
         }
 
         public ValueTask UnbindAsync(CancellationToken cancellationToken = default) => _listener!.UnbindAsync(cancellationToken);
