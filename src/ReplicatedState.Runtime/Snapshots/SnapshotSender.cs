@@ -232,9 +232,11 @@ internal sealed partial class SnapshotSender(NodeContext node, SnapshotStore fil
     /// <summary>A file that can't be opened for the moment is no reason to stop a leader. The core asks again.</summary>
     private void Postpone(ISnapshotClient client, RaftId to, string reason)
     {
-        if (_refusals.GetValueOrDefault((client.Id, to)).Reason != reason)
+        Refusal last = _refusals.GetValueOrDefault((client.Id, to));
+        if (last.Reason != reason)
             log.Trouble(client.Id, to, reason);
-        _refusals[(client.Id, to)] = new Refusal(reason, node.Clock.MonotonicMs + PauseAfterRefusalMs);
+        long untilMs = Math.Max(last.UntilMs, node.Clock.MonotonicMs + PauseAfterRefusalMs);
+        _refusals[(client.Id, to)] = last with { Reason = reason, UntilMs = untilMs };
         client.OnSnapshotSent(to, arrived: false);
     }
 
