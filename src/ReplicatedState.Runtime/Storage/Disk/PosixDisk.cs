@@ -8,6 +8,7 @@ namespace ReplicatedState.Runtime.Storage;
 /// <summary>
 /// The file systems of Linux and macOS. It uses system calls, because .NET's own file classes report success even if fsync failed.
 /// </summary>
+/// <remarks>An operation that needs a file descriptor waits up to ten seconds for a free one.</remarks>
 public sealed class PosixDisk : IDisk
 {
     /// <summary>A node asks for the same path every second, and allocates nothing at rest.</summary>
@@ -153,7 +154,7 @@ public sealed class PosixDisk : IDisk
         return long.TryParse(digits[..length], CultureInfo.InvariantCulture, out long id) ? $" (process {id})" : "";
     }
 
-    private static SafeFileHandle OpenHandle(string path, int flags, string what)
+    private static SafeFileHandle OpenHandle(string path, int flags, string what) => WithDescriptor(() =>
     {
         SafeFileHandle handle = PosixCalls.Open(path, flags);
         if (!handle.IsInvalid)
@@ -161,7 +162,11 @@ public sealed class PosixDisk : IDisk
         int errno = Marshal.GetLastPInvokeError();
         handle.Dispose();
         throw PosixError.From(errno, what, path);
-    }
+    });
+
+#pragma warning disable RS0030 // Nothing signals a free descriptor, and simulations don't use this disk.
+    private static T WithDescriptor<T>(Func<T> operation) => DescriptorWait.Repeat(operation, Thread.Sleep);
+#pragma warning restore RS0030
 
     /// <summary>
     /// Returns false only for a definite "no such file": a directory that can't be read must never look like an empty one.
@@ -195,17 +200,18 @@ public sealed class PosixDisk : IDisk
         }
     }
 
-    private static void Attempt(string what, string path, Action action)
+    private static void Attempt(string what, string path, Action action) => WithDescriptor(() =>
     {
         try
         {
             action();
+            return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw PosixError.From(error, what, path);
         }
-    }
+    });
 
     /// <summary>
     /// Unlocks the file explicitly before closing it. A process that is being started holds copies of all descriptors until it runs its own
