@@ -152,6 +152,7 @@ internal sealed class NodeParts
             _administrator,
             Cursors,
             new StarvationWatch(Node, services.IsThreadPoolWaiting),
+            new HeapWatch(Node, services.Heap),
             new QuiescenceWatch(forGroups, Shards, Groups),
             new Maintenance(Node, slabs, Storage, Space));
     }

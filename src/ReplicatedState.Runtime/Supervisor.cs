@@ -24,6 +24,7 @@ internal sealed class Supervisor(
     Administrator administrator,
     CursorTable cursors,
     StarvationWatch starvation,
+    HeapWatch heap,
     QuiescenceWatch quiescence,
     Maintenance maintenance) : IActor
 {
@@ -110,6 +111,7 @@ internal sealed class Supervisor(
             administrator.Look(now, IsRemoved);
             cursors.Expire(now);
             starvation.Look(_lookIntervalMs);
+            heap.Look(now);
             maintenance.Look(now);
         }
 

@@ -12,6 +12,9 @@ internal sealed class HeapGuard(IHeap heap)
 {
     private const int PieceBytes = 64 * 1024;
 
+    /// <inheritdoc cref="IHeap.LimitBytes"/>
+    public long LimitBytes => heap.LimitBytes;
+
     /// <summary>The room that a copy leaves to the rest of the process.</summary>
     private long MarginBytes => heap.LimitBytes / 16;
 

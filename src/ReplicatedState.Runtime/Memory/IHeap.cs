@@ -9,6 +9,9 @@ internal interface IHeap
     /// <summary>The size of all objects, including garbage.</summary>
     long UsedBytes { get; }
 
+    /// <summary>The size of the objects that the last full collection has kept. Asking allocates.</summary>
+    long SurvivingBytes { get; }
+
     /// <summary>What counts against the limit: the objects, and free regions that the collector keeps.</summary>
     long CommittedBytes { get; }
 

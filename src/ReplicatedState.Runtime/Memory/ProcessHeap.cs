@@ -7,6 +7,15 @@ internal sealed class ProcessHeap : IHeap
 
     public long UsedBytes => GC.GetTotalMemory(forceFullCollection: false);
 
+    public long SurvivingBytes
+    {
+        get
+        {
+            GCMemoryInfo blocking = GC.GetGCMemoryInfo(GCKind.FullBlocking), background = GC.GetGCMemoryInfo(GCKind.Background);
+            return (blocking.Index > background.Index ? blocking : background).PromotedBytes;
+        }
+    }
+
     /// <summary>The collector's own figure dates from its last run.</summary>
     public long CommittedBytes => Math.Max(UsedBytes, GC.GetGCMemoryInfo().TotalCommittedBytes);
 

@@ -112,7 +112,8 @@ internal sealed class NodeContext(NodeOptions options, NodeIdentity identity, ul
         // The caller names the work that failed, such as reading a file, which would send the operator to the disk.
         // .NET reports a refused thread with the same exception, and a new thread needs file descriptors.
         if (cause?.GetBaseException() is OutOfMemoryException)
-            sentence = "The process has run out of memory, threads or open files. Raise that limit, and restart it.";
+            sentence = "The process has run out of memory, threads or open files. Raise that limit, and restart it."
+                + (Heap is null ? "" : $" Its heap is limited to {Heap.LimitBytes >> 20} MiB.");
         var failure = new NodeFailure(sentence, cause);
         if (Interlocked.CompareExchange(ref _failure, failure, null) is not null)
             return;

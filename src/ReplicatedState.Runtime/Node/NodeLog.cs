@@ -271,4 +271,11 @@ internal sealed partial class NodeLog(ILogger logger)
         "Member '{Name}' announces {Address}, but this node reaches it only at {Detour}. Clients are sent to the announced address, "
             + "so check that member's own entry in peers, or its advertise_addr. Reason: {Reason}")]
     public partial void MemberDetoured(string name, string address, string detour, string reason);
+
+    [LoggerMessage(
+        95,
+        LogLevel.Warning,
+        "Live objects took {LiveMiB} of the heap's {LimitMiB} MiB at the last full collection. Snapshots need room for two more copies "
+            + "of the state, and a full heap stops the node. Raise the process's memory limit.")]
+    public partial void HeapNearlyFull(long liveMiB, long limitMiB);
 }

@@ -9,6 +9,8 @@ internal sealed class ScriptedHeap : IHeap
 
     public long UsedBytes => LimitBytes * (LivePercent + GarbagePercent) / 100;
 
+    public long SurvivingBytes => LimitBytes * LivePercent / 100;
+
     public long CommittedBytes => UsedBytes;
 
     public long AllocatedByThread => GC.GetAllocatedBytesForCurrentThread();
