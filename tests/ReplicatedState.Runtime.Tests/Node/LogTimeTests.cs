@@ -102,10 +102,11 @@ public sealed class LogTimeTests
     }
 
     [Theory]
-    [InlineData(1, 1000)]
-    [InlineData(3, 10_000)]
-    [InlineData(3, 120_000)]
-    public void After_all_clocks_were_set_back_a_timer_of_an_idle_group_takes_twice_its_delay_and_one_entry(int nodes, int delayMs)
+    [InlineData(1, 1000, 1)]
+    [InlineData(3, 10_000, 1)]
+    [InlineData(3, 120_000, 4)]
+    public void After_all_clocks_were_set_back_a_timer_of_an_idle_group_takes_twice_its_delay_and_one_entry_a_minute(
+        int nodes, int delayMs, uint entries)
     {
         TestCluster cluster = TestCluster.Formed(nodes);
         foreach (TestNode node in cluster.Nodes)
@@ -118,7 +119,79 @@ public sealed class LogTimeTests
         Assert.Equal(1, cluster.Leader.Group()!.Timers);
         cluster.RunFor(delayMs + 1000);
 
-        Assert.Equal((0, set.Index + 1), (cluster.Leader.Group()!.Timers, cluster.Leader.Group()!.LastIndex));
+        Assert.Equal((0, set.Index + entries), (cluster.Leader.Group()!.Timers, cluster.Leader.Group()!.LastIndex));
+    }
+
+    [Fact]
+    public void After_all_clocks_were_set_back_a_timer_of_an_idle_group_keeps_its_wait_through_changes_of_the_leader()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.Nodes.ForEach(static node => node.WallSkewMs = -86_400_000);
+        TestCall set = cluster.Leader.Command(Tally.Schedule(120_000, Tally.Add("a", 1)));
+        cluster.RunUntil(() => set.IsComplete);
+
+        for (int term = 0; term < 2; term++)
+        {
+            cluster.RunFor(100_000);
+            Assert.Equal(1, cluster.Leader.Group()!.Timers);
+            cluster.RunFor(50_000);
+            TestNode leader = cluster.Leader;
+            leader.Kill();
+            leader.Start();
+            cluster.RunUntil(() => cluster.IsSettled);
+        }
+
+        Assert.Equal(0, cluster.Leader.Group()!.Timers);
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(-86_400_000, false)]
+    public void An_idle_group_records_no_time_if_its_clocks_are_right_or_it_has_no_timer(long skewMs, bool hasTimer)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        cluster.Nodes.ForEach(node => node.WallSkewMs = skewMs);
+        TestCall last = cluster.Leader.Command(hasTimer ? Tally.Schedule(3_600_000, Tally.Add("a", 1)) : Tally.Add("a", 1));
+
+        cluster.RunFor(300_000);
+
+        Assert.Equal(last.Index, cluster.Leader.Group()!.LastIndex);
+    }
+
+    [Fact]
+    public void Log_time_that_is_far_ahead_of_all_clocks_is_reported_once_until_they_have_caught_up()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode leader = cluster.Leader;
+        cluster.Nodes.ForEach(static node => node.WallSkewMs = -100_000);
+        cluster.RunUntil(() => leader.Group()!.ClockAlarm is not null);
+        Assert.Matches(@"log time is 00:01:\d\d ahead of the voters' median", leader.Group()!.ClockAlarm);
+
+        // Each write raises the lead again.
+        for (int write = 0; write < 19; write++)
+        {
+            cluster.RunFor(10_000);
+            leader.Command(Tally.Add("a", 1));
+            Assert.Equal(1, leader.Log.Count("(tally): log time is"));
+        }
+
+        cluster.RunFor(20_000);
+        Assert.Null(leader.Group()!.ClockAlarm);
+        Assert.Equal(1, leader.Log.Count("(tally): the clocks have caught up"));
+    }
+
+    [Theory]
+    [InlineData(30_000, 10_000)]
+    [InlineData(3_600_000, 200)]
+    public void A_small_or_brief_lead_of_log_time_is_not_reported(long leadMs, int lastsMs)
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        cluster.Leader.WallSkewMs = -leadMs;
+        cluster.RunFor(lastsMs);
+        cluster.Leader.WallSkewMs = 0;
+        cluster.RunFor(10_000);
+
+        Assert.Equal(0, cluster.Leader.Log.Count("log time"));
     }
 
     [Fact]

@@ -19,12 +19,22 @@ internal sealed class LogTime(
     /// </summary>
     private const int ExpiryIntervalMsMin = 1000;
 
+    /// <summary>
+    /// While log time is ahead of the clocks, only an entry records that time has passed. So much of a timer's wait can be lost with a
+    /// leader: a minute, at half speed.
+    /// </summary>
+    private const int UnrecordedMsMax = 30_000;
+
+    private readonly LogTimeLead _lead = new(node.Options.Raft.ElectionTimeoutMaxMs);
     private readonly VoterClocks _clocks = new(node.Options.Raft.MaxClockSkewMs, node.Options.Raft.ElectionTimeoutMaxMs);
     private readonly List<VoterClock> _readings = [];
     private long _nextExpiryEntryMs;
 
-    /// <summary>What is wrong with the clocks of the group's voters; null while they agree. Only the leader knows.</summary>
-    public string? Alarm => _clocks.Alarms.Count == 0 ? null : DescribeClocks();
+    /// <summary>What is wrong with the clocks of the group's voters; null while they agree with each other and the log.</summary>
+    /// <remarks>Only the leader knows.</remarks>
+    public string? Alarm => DescribeClocks() ?? DescribeLead();
+
+    private string Subject => $"Group {group.Id} ({group.Name})";
 
     /// <summary>By how many milliseconds a voter's wall clock was ahead of the median at the last look; null if it isn't known.</summary>
     public long? SkewOf(RaftId voter)
@@ -51,6 +61,7 @@ internal sealed class LogTime(
         if (core.Role != RaftRole.Leader)
         {
             _clocks.Clear();
+            _lead.Clear();
             return;
         }
 
@@ -63,7 +74,9 @@ internal sealed class LogTime(
         }
 
         if (_clocks.Look(_readings, nowMs))
-            node.Log.ClocksChanged(Alarm ?? $"Group {group.Id} ({group.Name}): the clocks of all voters agree again.");
+            node.Log.ClocksChanged(DescribeClocks() ?? $"{Subject}: the clocks of all voters agree again.");
+        if (node.Options.Raft.MaxClockSkewMs > 0 && _clocks.MedianMs is { } medianMs && _lead.Look(status.LastLogTimeMs - medianMs, nowMs))
+            node.Log.ClocksChanged(DescribeLead() ?? $"{Subject}: the clocks have caught up with log time.");
         ProposeTickIfDue(status.Last.Index, nowMs);
     }
 
@@ -90,19 +103,30 @@ internal sealed class LogTime(
         // Everything is applied, so the position is exact, also while the machine is lent for queries.
         (long timerMs, long expiryMs) = machine.Position.Next;
         bool expires = logTimeMs >= expiryMs && nowMs >= _nextExpiryEntryMs;
-        if (!expires && logTimeMs < timerMs)
+        if (!expires && logTimeMs < timerMs && !IsWaitUnrecorded(logTimeMs))
             return;
         if (expires)
             _nextExpiryEntryMs = nowMs + ExpiryIntervalMsMin;
         proposals.TakeOwn(EntryKind.Tick, []);
     }
 
-    private string DescribeClocks()
+    private bool IsWaitUnrecorded(long logTimeMs) => machine.Position is { Counts.Timers: > 0, LogTimeMs: var recordedMs }
+        && recordedMs >= _clocks.MedianMs
+        && logTimeMs - recordedMs >= UnrecordedMsMax;
+
+    private string? DescribeLead() => _lead.AlarmMs is not { } leadMs ? null : string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Subject}: log time is {TimeSpan.FromSeconds(leadMs / 1000)} ahead of the voters' median, because most clocks were ahead "
+        + $"or are behind. Log time and timers run at half speed until the clocks have caught up.");
+
+    private string? DescribeClocks()
     {
+        if (_clocks.Alarms.Count == 0)
+            return null;
         IEnumerable<string> clocks = _clocks.Alarms.Select(alarm => string.Create(
             CultureInfo.InvariantCulture,
             $"that of {view.NameOf(alarm.Key)} is {Math.Abs(alarm.Value)} ms {(alarm.Value > 0 ? "ahead" : "behind")}"));
-        return $"Group {group.Id} ({group.Name}): wall clocks are further from the voters' median than {node.Options.Raft.MaxClockSkewMs} "
+        return $"{Subject}: wall clocks are further from the voters' median than {node.Options.Raft.MaxClockSkewMs} "
             + $"ms (raft.max_clock_skew): {string.Join(", ", clocks)}. Check how these nodes synchronise their time.";
     }
 }
