@@ -195,6 +195,29 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
         await QueryAsync(client);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_client_that_knew_one_member_tries_its_other_endpoints_before_it_moves(bool hasGrown)
+    {
+        ScriptedNode founder = Node(Own), added = Node(Own), stray = Node(Other);
+        NodeHost first = await StartAsync(founder), second = await StartAsync(added);
+        founder.MemberAddresses = first.Address;
+        using var loggers = new LoggerFactory([second.Log]);
+        await using var client =
+            new ReplicatedStateClient(new() { Endpoints = { first.Address, second.Address }, ConnectTimeout = Wait.Limit }, loggers);
+        await CommandAsync(client);
+        await StopAsync(first);
+        await second.ClientSawEndAsync(first.Address);
+        await StartAsync(stray, first.Port);
+        if (!hasGrown)
+            await StopAsync(second);
+
+        await CommandAsync(client);
+
+        Assert.Contains(CallsOf(hasGrown ? added : stray), static call => call.Kind == RequestKind.Command);
+    }
+
     [Fact]
     public async Task A_client_does_not_return_to_the_epoch_before_a_recovery_while_the_recovered_node_is_down()
     {
