@@ -217,7 +217,7 @@ internal sealed class NodeParts
     {
         // Removing the recovered node here would make this one forget the recovery.
         request = _audit.Watch(request);
-        string? refusal = Supervisor.Superseded ?? (Supervisor.IsRemoved && request.Order.Action != AdministrationAction.TakeSnapshot
+        string? refusal = Supervisor.MissedRecovery ?? (Supervisor.IsRemoved && request.Order.Action != AdministrationAction.TakeSnapshot
             ? $"Node '{Node.Options.Name}' isn't a member of the cluster. Send the request to a member."
             : null);
         if (refusal is not null)

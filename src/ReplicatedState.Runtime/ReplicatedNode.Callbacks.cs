@@ -39,7 +39,7 @@ public sealed partial class ReplicatedNode
     /// <summary>Called like <see cref="OnLeadershipChanged"/> for snapshots and quarantines.</summary>
     internal Action<ReplicaChange>? OnReplicaChanged { get; set; }
 
-    /// <summary>Called like <see cref="OnLeadershipChanged"/> when the node learns of a forced recovery that it has missed.</summary>
+    /// <summary>Called like <see cref="OnLeadershipChanged"/> when <see cref="NodeStatus.IsSuperseded"/> changes.</summary>
     internal Action? OnSupersededChanged { get; set; }
 
     internal void AnnounceLeadership(GroupStatus group)

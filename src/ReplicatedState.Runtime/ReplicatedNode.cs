@@ -60,8 +60,11 @@ public sealed partial class ReplicatedNode : IRequestSink, IDisposable
     /// <summary>Why the node stopped itself; null if it didn't.</summary>
     public NodeFailure? Failure => _parts?.Node.Failure;
 
-    /// <inheritdoc/>
-    NodeIdentity? IRequestSink.Identity => _parts?.Node.Identity;
+    /// <summary>Null before the node has started.</summary>
+    internal NodeIdentity? Identity => _parts?.Node.Identity;
+
+    /// <summary>A stray names no cluster. A new client would stay with it, and refuse the right one.</summary>
+    NodeIdentity? IRequestSink.Identity => _parts is { Supervisor.IsStray: true } ? Identity! with { ClusterGuid = null } : Identity;
 
     /// <inheritdoc/>
     void IRequestSink.CountRefused(NodeRequest request, ReplyStatus status) => _parts?.Calls.CountRefused(request, status);

@@ -33,7 +33,7 @@ internal sealed class Supervisor(
     private IWakeHandle? _wake;
     private string? _waitReason;
 
-    /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> is set. It stays so until a restart.</summary>
+    /// <summary>Raised on the supervisor's thread when <see cref="Superseded"/> is set or cleared.</summary>
     public event Action? SupersededChanged;
 
     /// <inheritdoc/>
@@ -50,6 +50,12 @@ internal sealed class Supervisor(
 
     /// <inheritdoc cref="MemberWatch.Superseded"/>
     public string? Superseded => members.Superseded;
+
+    /// <inheritdoc cref="MemberWatch.MissedRecovery"/>
+    public string? MissedRecovery => members.MissedRecovery;
+
+    /// <inheritdoc cref="MemberWatch.IsStray"/>
+    public bool IsStray => members.IsStray;
 
     /// <summary>Starts the actor.</summary>
     public void Start(IScheduler scheduler)

@@ -9,7 +9,7 @@ namespace ReplicatedState.AspNetCore.InProcess;
 /// <summary>The node of this process, as its own client sees it.</summary>
 internal sealed class OwnNode(ReplicatedNode node, IClock clock) : IOwnNode
 {
-    public ClusterIdentity Cluster => ((IRequestSink)node).Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
+    public ClusterIdentity Cluster => node.Identity is { ClusterGuid: { } guid } own ? new(guid, own.Epoch) : default;
 
     public string Members => node.MemberAddresses;
 

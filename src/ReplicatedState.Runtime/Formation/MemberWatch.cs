@@ -21,13 +21,20 @@ internal sealed class MemberWatch(
     private string? _apart;
     private bool _wasMember;
     private volatile bool _isRemoved;
-    private volatile string? _superseded;
+    private volatile string? _missedRecovery;
+    private volatile string? _stray;
 
     /// <summary>Whether this node has learned of its removal from the cluster. Any thread.</summary>
     public bool IsRemoved => _isRemoved;
 
     /// <summary>How this node has learned that a forced recovery replaced its cluster; null if it hasn't. Any thread.</summary>
-    public string? Superseded => _superseded;
+    public string? MissedRecovery => _missedRecovery;
+
+    /// <summary>Why this node takes no calls: the cluster that its callers mean goes on without it. Otherwise null. Any thread.</summary>
+    public string? Superseded => _missedRecovery ?? _stray;
+
+    /// <summary>Whether this node has founded a cluster alone, although a larger one counts on its name. Any thread.</summary>
+    public bool IsStray => _stray is not null;
 
     /// <summary>Checks the members, and returns why this node takes no part in the cluster; null if it does.</summary>
     public string? Look(long nowMs)
@@ -47,10 +54,11 @@ internal sealed class MemberWatch(
         _seen = cluster;
         WarnOfStrangers(cluster);
         _isRemoved = HasLeft(cluster) || PeersSayRemoved();
-        _superseded ??= FindSuperseded(); // the survivor may move, or be replaced by an empty node
+        _missedRecovery ??= FindMissedRecovery(); // the survivor may move, or be replaced by an empty node
+        _stray = IsAlone(cluster) && cluster.Removed.IsEmpty ? _stray ?? WhyStray() : null;
         string? apart = _isRemoved
             ? $"Node '{node.Options.Name}' was removed from the cluster. Stop it; or empty its data directory and add it as a new member."
-            : _superseded ?? WhyApart();
+            : Superseded ?? WhyApart();
         if (apart is not null && apart != _apart)
             node.Log.Refused(apart);
         return _apart = apart;
@@ -61,7 +69,7 @@ internal sealed class MemberWatch(
     /// </summary>
     private void WarnOfStrangers(SystemState cluster)
     {
-        if (cluster.Members.Count != 1)
+        if (!IsAlone(cluster))
             return;
         foreach (Peer peer in peers.All)
         {
@@ -136,7 +144,7 @@ internal sealed class MemberWatch(
     }
 
     /// <summary>Nodes that have missed a recovery accept each other, and may have a majority. What they acknowledge is lost.</summary>
-    private string? FindSuperseded()
+    private string? FindMissedRecovery()
     {
         foreach (Peer peer in peers.All)
         {
@@ -149,13 +157,22 @@ internal sealed class MemberWatch(
         return null;
     }
 
+    /// <summary>
+    /// The only founder of a grown cluster founds another when it loses its disk. A foreigner that has met no other member proves less:
+    /// it may be the stray itself, and must not stop this node.
+    /// </summary>
+    private string? WhyStray() => book.MetForeigner is { Others.Count: > 0 } foreign && CountsOnThisNode(foreign)
+        ? $"{Mismatch(foreign)} The data directory of this node holds a cluster of its own, so it takes no calls. If it has lost its "
+            + "data, empty the directory again, list the other members in its peers, and readmit it. Otherwise stop the other cluster "
+            + "or give it another cluster_id, and restart this node."
+        : null;
+
     private string? WhyApart()
     {
         // The data directory holds a cluster of one, although this node was to be a member of a larger one. It would accept writes that the
         // others never see.
-        if (view.State.Members.Count == 1 && book.MetForeigner is { } foreign && ShouldBeWith(foreign))
-            return $"ClusterMismatch: node '{foreign.Name}' belongs to the cluster {foreign.Cluster}, this node '{node.Options.Name}' to "
-                + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'. "
+        if (IsAlone(view.State) && book.MetForeigner is { } foreign && ShouldBeWith(foreign))
+            return $"{Mismatch(foreign)} "
                 + (view.State.Removed.Contains(foreign.Node)
                     ? "This node was restored from a backup of that cluster. Stop the old nodes; then restart this node, or add a member."
                     : "The data directory of this node holds a cluster of its own.");
@@ -171,5 +188,15 @@ internal sealed class MemberWatch(
     }
 
     private bool ShouldBeWith(Greeting foreign) =>
-        node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || foreign.PeerNames.Contains(node.Options.Name);
+        node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || CountsOnThisNode(foreign);
+
+    private bool CountsOnThisNode(Greeting foreign) =>
+        foreign.PeerNames.Concat(foreign.Others.Select(static other => other.Name)).Contains(node.Options.Name);
+
+    /// <summary>A joining node reads records in which the founder is alone.</summary>
+    private bool IsAlone(SystemState cluster) => cluster.Members.Count == 1 && cluster.Members.ContainsKey(node.Identity.RaftId);
+
+    private string Mismatch(Greeting foreign) =>
+        $"ClusterMismatch: node '{foreign.Name}' belongs to the cluster {foreign.Cluster}, this node '{node.Options.Name}' to "
+        + $"{node.Identity.ClusterGuid}; both are labelled '{foreign.ClusterLabel}'.";
 }

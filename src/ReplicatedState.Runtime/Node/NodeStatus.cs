@@ -58,7 +58,7 @@ public sealed record NodeStatus(
     /// </summary>
     public string? WaitReason { get; init; }
 
-    /// <summary>Whether it has learned that a forced recovery replaced its cluster.</summary>
+    /// <summary>Whether it takes no calls, because it has missed a forced recovery or founded a stray cluster.</summary>
     internal bool IsSuperseded { get; init; }
 
     /// <summary>Whether an operator has drained it: it isn't ready, and leads only if no other voter can.</summary>

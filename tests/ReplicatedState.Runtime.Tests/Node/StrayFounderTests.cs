@@ -1,0 +1,113 @@
+using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Options;
+using ReplicatedState.Runtime.Requests;
+using ReplicatedState.Runtime.Tests.Administration;
+using ReplicatedState.Runtime.Tests.Apply.Harness;
+using ReplicatedState.Runtime.Tests.Node.Harness;
+
+namespace ReplicatedState.Runtime.Tests.Node;
+
+/// <summary>The only founder of a cluster that has grown founds another one when it loses its disk.</summary>
+public sealed class StrayFounderTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wiped_only_founder_takes_no_calls_and_names_no_cluster_once_it_has_met_a_member(bool isAmongTheirPeers)
+    {
+        TestCluster cluster = Grown(isAmongTheirPeers);
+        TestNode stray = Wipe(cluster.Nodes[0]);
+
+        cluster.RunUntil(() => stray.Leads() && stray.Running!.Status.WaitReason is not null);
+
+        TestCall[] calls = [stray.Command(Tally.Add("a", 1)), stray.OpenSession(), stray.Query(Tally.TotalOf("a"), ReadConsistency.Local)];
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+        Assert.All(calls, static call => Assert.Equal(ReplyStatus.NoLeader, call.Status));
+        Assert.Contains("a cluster of its own, so it takes no calls", calls[0].Message, StringComparison.Ordinal);
+        Assert.Null(((IRequestSink)stray.Running!).Identity!.ClusterGuid);
+    }
+
+    [Fact]
+    public void It_takes_calls_again_when_an_operator_has_given_it_a_second_member()
+    {
+        TestCluster cluster = Grown();
+        TestNode stray = Wipe(cluster.Nodes[0]);
+        cluster.RunUntil(() => stray.Leads() && stray.Running!.Status.WaitReason is not null);
+
+        TestNode second = Wipe(cluster.Nodes[1]);
+        MembershipSteps.Done(cluster, stray.Administer(AdministrationAction.AddMember, second.Name));
+
+        AssertTakesCommands(cluster, stray);
+        Assert.NotNull(((IRequestSink)stray.Running!).Identity!.ClusterGuid);
+    }
+
+    [Fact]
+    public void A_single_node_goes_on_if_its_newcomer_has_founded_a_cluster_by_mistake()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        (TestNode single, TestNode mistaken) = (cluster.Leader, cluster.AddNewcomer());
+        IReadOnlyList<PeerAddress> peers = mistaken.Options.Peers;
+        mistaken.Options = mistaken.Options with { Peers = [] };
+        mistaken.Start();
+        cluster.RunUntil(() => mistaken.Leads());
+        mistaken.Kill();
+
+        mistaken.Options = mistaken.Options with { Peers = peers };
+        mistaken.Start();
+        cluster.RunUntil(() => single.Running!.Status.WaitReason is not null);
+
+        AssertTakesCommands(cluster, single);
+    }
+
+    [Fact]
+    public void A_joining_node_does_not_take_itself_for_the_founder_whose_records_it_reads()
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        (TestNode joining, TestNode waiting) = (cluster.AddNewcomer(), cluster.AddNewcomer());
+        joining.Options = joining.Options with { Peers = waiting.Options.Peers };
+        joining.Start();
+        waiting.Start();
+        cluster.RunFor(5_000);
+        cluster.Network.DelayUsMin = cluster.Network.DelayUsMax = 100_000;
+
+        MembershipSteps.Done(cluster, cluster.Nodes[0].Administer(AdministrationAction.AddMember, joining.Name));
+
+        Assert.Equal(0, joining.Log.Count("this node is alone"));
+    }
+
+    private static TestCluster Grown(bool listsFounder = true)
+    {
+        TestCluster cluster = TestCluster.Formed(1);
+        for (int added = 0; added < 2; added++)
+        {
+            TestNode newcomer = cluster.AddNewcomer();
+            newcomer.Start();
+            MembershipSteps.Done(cluster, cluster.Leader.Administer(AdministrationAction.AddMember, newcomer.Name));
+        }
+
+        foreach (TestNode member in listsFounder ? [] : cluster.Nodes[1..])
+        {
+            member.Kill();
+            member.Options = member.Options with { Peers = [] };
+            member.Start();
+            cluster.RunUntil(() => cluster.IsSettled);
+        }
+
+        return cluster;
+    }
+
+    private static TestNode Wipe(TestNode node)
+    {
+        node.Kill();
+        node.Wipe();
+        node.Start();
+        return node;
+    }
+
+    private static void AssertTakesCommands(TestCluster cluster, TestNode node)
+    {
+        TestCall write = node.Command(Tally.Add("a", 1));
+        cluster.RunUntil(() => write.IsComplete);
+        Assert.Equal(ReplyStatus.Ok, write.Status);
+    }
+}
