@@ -33,7 +33,7 @@ internal sealed class MemberWatch(
     /// <summary>Why this node takes no calls: the cluster that its callers mean goes on without it. Otherwise null. Any thread.</summary>
     public string? Superseded => _missedRecovery ?? _stray;
 
-    /// <summary>Whether this node has founded a cluster alone, although a larger one counts on its name. Any thread.</summary>
+    /// <summary>Whether this node has founded a cluster alone, although another one has a member of its name. Any thread.</summary>
     public bool IsStray => _stray is not null;
 
     /// <summary>Checks the members, and returns why this node takes no part in the cluster; null if it does.</summary>
@@ -157,11 +157,8 @@ internal sealed class MemberWatch(
         return null;
     }
 
-    /// <summary>
-    /// The only founder of a grown cluster founds another when it loses its disk. A foreigner that has met no other member proves less:
-    /// it may be the stray itself, and must not stop this node.
-    /// </summary>
-    private string? WhyStray() => book.MetForeigner is { Others.Count: > 0 } foreign && CountsOnThisNode(foreign)
+    /// <summary>The only founder of a grown cluster founds another when it loses its disk.</summary>
+    private string? WhyStray() => book.MetForeigner is { } foreign && KnowsPredecessor(foreign)
         ? $"{Mismatch(foreign)} The data directory of this node holds a cluster of its own, so it takes no calls. If it has lost its "
             + "data, empty the directory again, list the other members in its peers, and readmit it. Otherwise stop the other cluster "
             + "or give it another cluster_id, and restart this node."
@@ -188,10 +185,18 @@ internal sealed class MemberWatch(
     }
 
     private bool ShouldBeWith(Greeting foreign) =>
-        node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || CountsOnThisNode(foreign);
+        node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || foreign.PeerNames.Contains(node.Options.Name);
 
-    private bool CountsOnThisNode(Greeting foreign) =>
-        foreign.PeerNames.Concat(foreign.Others.Select(static other => other.Name)).Contains(node.Options.Name);
+    /// <summary>
+    /// Whether a foreigner knows this node's name with another id. The name alone isn't enough, because the foreigner may be the stray. Nor
+    /// is the id alone, because this node may have got the address of a stranger.
+    /// </summary>
+    private bool KnowsPredecessor(Greeting foreign)
+    {
+        (string name, RaftId own) = (node.Options.Name, node.Identity.RaftId);
+        return foreign.Others.Any(other => other.Name == name && other.Node != own)
+            || (foreign.PeerNames.Contains(name) && !foreign.Expected.IsNone && foreign.Expected != own);
+    }
 
     /// <summary>A joining node reads records in which the founder is alone.</summary>
     private bool IsAlone(SystemState cluster) => cluster.Members.Count == 1 && cluster.Members.ContainsKey(node.Identity.RaftId);

@@ -52,6 +52,9 @@ internal sealed record Greeting(
     /// <summary>Whether its release knows frames of kind <see cref="FrameKind.NodeHeartbeat"/>.</summary>
     public bool ReadsNodeHeartbeats { get; init; }
 
+    /// <summary>In a received greeting, the id that its sender expects here; none if it knows none, or its release doesn't say.</summary>
+    public RaftId Expected { get; private init; }
+
     private static readonly ImmutableSortedDictionary<string, string> NoLabels =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
@@ -159,6 +162,7 @@ internal sealed record Greeting(
             machines,
             refusal.Length == 0 ? null : refusal)
         {
+            Expected = header.To,
             MessageBytesMax = messageBytesMax,
             Others = others,
             ClientAddress = reader.End ? "" : reader.Text("The address for clients"),

@@ -28,7 +28,32 @@ public sealed class StrayFounderTests
     }
 
     [Fact]
-    public void It_takes_calls_again_when_an_operator_has_given_it_a_second_member()
+    public void A_member_that_has_heard_nobody_since_its_restart_stops_the_wiped_founder_too()
+    {
+        TestCluster cluster = Grown(newcomers: 1);
+        cluster.Nodes[1].Kill();
+        TestNode stray = Wipe(cluster.Nodes[0]);
+        cluster.Nodes[1].Start();
+
+        cluster.RunUntil(() => stray.Running!.Status.IsSuperseded);
+    }
+
+    [Fact]
+    public void A_single_node_goes_on_at_the_former_address_of_another_clusters_member()
+    {
+        TestCluster cluster = Grown();
+        TestNode single = cluster.Nodes[0];
+        single.Options = single.Options with { Name = "other", Peers = [] };
+
+        Wipe(single);
+        cluster.RunUntil(() => single.Leads() && single.Log.Count("ClusterMismatch") > 0);
+        cluster.RunFor(5_000);
+
+        AssertTakesCommands(cluster, single);
+    }
+
+    [Fact]
+    public void The_wiped_founder_takes_calls_again_when_an_operator_has_given_it_a_second_member()
     {
         TestCluster cluster = Grown();
         TestNode stray = Wipe(cluster.Nodes[0]);
@@ -75,10 +100,10 @@ public sealed class StrayFounderTests
         Assert.Equal(0, joining.Log.Count("this node is alone"));
     }
 
-    private static TestCluster Grown(bool listsFounder = true)
+    private static TestCluster Grown(bool listsFounder = true, int newcomers = 2)
     {
         TestCluster cluster = TestCluster.Formed(1);
-        for (int added = 0; added < 2; added++)
+        for (int added = 0; added < newcomers; added++)
         {
             TestNode newcomer = cluster.AddNewcomer();
             newcomer.Start();
