@@ -12,7 +12,7 @@ public sealed class DescriptorWaitTests
     {
         int attempts = 0;
 
-        int result = DescriptorWait.Repeat(() => ++attempts < 4 ? throw Failure(errno) : attempts, pause: static _ => { });
+        int result = new DescriptorWait(pause: static _ => { }).Repeat(() => ++attempts < 4 ? throw Failure(errno) : attempts);
 
         Assert.Equal(4, result);
     }
@@ -26,10 +26,25 @@ public sealed class DescriptorWaitTests
         int waitedMs = 0;
 
         StorageFailedException error = Assert.Throws<StorageFailedException>(
-            () => DescriptorWait.Repeat<int>(() => throw Failure(errno), pause: ms => waitedMs += ms));
+            () => new DescriptorWait(pause: ms => waitedMs += ms).Repeat<int>(() => throw Failure(errno)));
 
         Assert.Equal(expectedMs, waitedMs);
         Assert.Contains($"errno {errno}", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Each_shortage_is_waited_for_only_once()
+    {
+        int waitedMs = 0;
+        var wait = new DescriptorWait(pause: ms => waitedMs += ms);
+
+        for (int shortage = 1; shortage <= 2; shortage++)
+        {
+            for (int operation = 0; operation < 3; operation++)
+                Assert.Throws<StorageFailedException>(() => wait.Repeat<int>(static () => throw Failure(24)));
+            Assert.Equal(shortage * 10_000, waitedMs);
+            wait.Repeat(static () => true);
+        }
     }
 
     private static StorageFailedException Failure(int errno) => PosixError.From(errno, "open the file", "/data/raft/1");

@@ -11,6 +11,10 @@ namespace ReplicatedState.Runtime.Storage;
 /// <remarks>An operation that needs a file descriptor waits up to ten seconds for a free one.</remarks>
 public sealed class PosixDisk : IDisk
 {
+#pragma warning disable RS0030 // Nothing signals a free descriptor, and simulations don't use this disk.
+    private readonly DescriptorWait _descriptors = new(Thread.Sleep);
+#pragma warning restore RS0030
+
     /// <summary>A node asks for the same path every second, and allocates nothing at rest.</summary>
     private DriveInfo? _lastDrive;
 
@@ -123,12 +127,21 @@ public sealed class PosixDisk : IDisk
     /// <inheritdoc/>
     public IDisposable? LockDirectory(string path)
     {
-        SafeFileHandle handle = PosixCalls.Open(path, PosixCalls.ReadOnly);
-        if (!handle.IsInvalid && PosixCalls.Lock(handle, PosixCalls.LockExclusiveNonBlocking) == 0)
+        SafeFileHandle handle;
+        try
+        {
+            handle = OpenHandle(path, PosixCalls.ReadOnly, "open the directory");
+        }
+        catch (StorageFailedException error) when (!error.IsOutOfDescriptors)
+        {
+            return null; // its store reports that, unless it is only missing
+        }
+
+        if (PosixCalls.Lock(handle, PosixCalls.LockExclusiveNonBlocking) == 0)
             return new HeldLock(handle, new PosixFile(path, handle));
 
-        // NFS locks only what is open for writing. A directory that can't be opened is reported by its store.
-        bool isHeld = !handle.IsInvalid && Marshal.GetLastPInvokeError() == PosixError.WouldBlock;
+        // NFS locks only what is open for writing.
+        bool isHeld = Marshal.GetLastPInvokeError() == PosixError.WouldBlock;
         handle.Dispose();
         if (!isHeld)
             return null;
@@ -154,7 +167,7 @@ public sealed class PosixDisk : IDisk
         return long.TryParse(digits[..length], CultureInfo.InvariantCulture, out long id) ? $" (process {id})" : "";
     }
 
-    private static SafeFileHandle OpenHandle(string path, int flags, string what) => WithDescriptor(() =>
+    private SafeFileHandle OpenHandle(string path, int flags, string what) => _descriptors.Repeat(() =>
     {
         SafeFileHandle handle = PosixCalls.Open(path, flags);
         if (!handle.IsInvalid)
@@ -163,10 +176,6 @@ public sealed class PosixDisk : IDisk
         handle.Dispose();
         throw PosixError.From(errno, what, path);
     });
-
-#pragma warning disable RS0030 // Nothing signals a free descriptor, and simulations don't use this disk.
-    private static T WithDescriptor<T>(Func<T> operation) => DescriptorWait.Repeat(operation, Thread.Sleep);
-#pragma warning restore RS0030
 
     /// <summary>
     /// Returns false only for a definite "no such file": a directory that can't be read must never look like an empty one.
@@ -200,7 +209,7 @@ public sealed class PosixDisk : IDisk
         }
     }
 
-    private static void Attempt(string what, string path, Action action) => WithDescriptor(() =>
+    private void Attempt(string what, string path, Action action) => _descriptors.Repeat(() =>
     {
         try
         {
