@@ -8,13 +8,14 @@ namespace ReplicatedState.Runtime.Memory;
 /// </summary>
 /// <remarks>
 /// MessagePack asks for room for a whole value, and three times that for a string. If each such request began a piece, the pieces could be
-/// three quarters empty. So a large value that doesn't fit is written aside, and then copied.
+/// three quarters empty. So a large value that doesn't fit is written aside. It is then copied, unless it can be a full piece itself.
 /// </remarks>
 /// <param name="heap">Is checked before each further piece; null if the state has to be written in any case.</param>
 internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byte>, IDisposable
 {
     private const int PieceBytes = 64 * 1024;
     private const int UnusedBytesMax = PieceBytes / 16;
+    private const int OwnPieceBytesMin = 32 * PieceBytes;
     private readonly List<(byte[] Bytes, int Used)> _full = [];
     private byte[] _current = RentEmpty();
     private int _used;
@@ -34,7 +35,10 @@ internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byt
         if (_isAside)
         {
             _isAside = false;
-            MoveIntoPieces(count);
+            if (count >= OwnPieceBytesMin && count >= _aside.Length - (_aside.Length / 16))
+                KeepAsPiece(count);
+            else
+                MoveIntoPieces(count);
             return;
         }
 
@@ -72,7 +76,7 @@ internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byt
     /// <inheritdoc/>
     public void Dispose()
     {
-        foreach ((byte[] bytes, _) in _full)
+        foreach ((byte[] bytes, _) in _full.Where(static piece => piece.Bytes.Length < OwnPieceBytesMin))
             ArrayPool<byte>.Shared.Return(bytes);
         _full.Clear();
         if (_current.Length > 0)
@@ -95,10 +99,23 @@ internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byt
             return;
         }
 
+        BeginPiece();
+    }
+
+    private void BeginPiece()
+    {
         // Rented first: after a failure, a piece that is both full and current would return to the pool twice.
         byte[] next = RentEmpty();
         _full.Add((_current, _used));
         (_current, _used) = (next, 0);
+    }
+
+    private void KeepAsPiece(int count)
+    {
+        BeginPiece();
+        _full.Add((_aside, count));
+        _aside = [];
+        Length += count;
     }
 
     private void MoveIntoPieces(int count)

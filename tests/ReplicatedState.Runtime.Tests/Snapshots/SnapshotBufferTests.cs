@@ -8,7 +8,8 @@ namespace ReplicatedState.Runtime.Tests.Snapshots;
 /// <summary>MessagePack asks for the room of a whole value in one piece, and for three bytes for each character of a string.</summary>
 public sealed class SnapshotBufferTests
 {
-    public static MatrixTheoryData<int, bool> Values => new([100, 1300, 4000, 16 << 10, 32 << 10, 64 << 10, 1 << 20], [false, true]);
+    public static MatrixTheoryData<int, bool> Values =>
+        new([100, 1300, 4000, 16 << 10, 32 << 10, 64 << 10, 1 << 20, 3 << 20], [false, true]);
 
     [Theory]
     [MemberData(nameof(Values))]
@@ -25,6 +26,20 @@ public sealed class SnapshotBufferTests
             heldBytes += MemoryMarshal.TryGetArray(piece, out ArraySegment<byte> array) ? array.Array!.Length : 0;
         Assert.InRange(heldBytes, buffer.Length, buffer.Length * 11 / 10);
         Assert.True(expected.WrittenSpan.SequenceEqual(buffer.AsSequence().ToArray()));
+    }
+
+    [Fact]
+    public void A_state_of_one_large_array_is_not_copied_twice()
+    {
+        byte[] value = new byte[20 << 20];
+        using var buffer = new SnapshotBuffer();
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        var writer = new MessagePackWriter(buffer);
+        writer.Write(value);
+        writer.Flush();
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, value.Length * 11L / 10);
     }
 
     [Fact]
