@@ -1,4 +1,5 @@
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Options;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Tests.Administration;
@@ -87,7 +88,8 @@ public sealed class StrayFounderTests
     [Fact]
     public void A_joining_node_does_not_take_itself_for_the_founder_whose_records_it_reads()
     {
-        TestCluster cluster = TestCluster.Formed(1);
+        TestCluster cluster = TestCluster.Formed(1, raft: TestCluster.Raft with { TrailingLogs = 0 });
+        cluster.Leader.Carry(GroupOperationKind.Snapshot, machine: "system"); // the newcomer gets this before its own addition
         (TestNode joining, TestNode waiting) = (cluster.AddNewcomer(), cluster.AddNewcomer());
         joining.Options = joining.Options with { Peers = waiting.Options.Peers };
         joining.Start();
