@@ -127,21 +127,19 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
     {
         if (options.OwnNode is not null)
             return false;
-        // Members behind a load balancer share one address, and one stray node there says nothing about them.
-        int size = Math.Max(_members.Length, _membersBehindGateway);
-        int taken = _members.Count(member => _missed.GetValueOrDefault(member).Found == named);
-        if (named.Epoch > _identity.Epoch || (taken > size / 2 && HasMissedOtherEndpoints()))
+        if (named.Epoch > _identity.Epoch)
             return true;
 
-        // Only attempts after the wait count, because the client may have been idle while the members came back.
+        // Members behind a load balancer share one address, and one stray node there says nothing about them.
+        int size = Math.Max(_members.Length, _membersBehindGateway);
+        bool isSurelyGone = size <= 1 || _members.Count(member => _missed.GetValueOrDefault(member).Found == named) > size / 2;
+
+        // Each address is tried first: the cluster may have grown, or have been recovered on one member. Only attempts after the wait
+        // count, because the client may have been idle while the members came back.
         long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
         return _known.Where(address => !IsFormerMember(address)).Append(foundAt).All(address => _missed.TryGetValue(address, out var miss)
-            && (size <= 1 || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
+            && (isSurelyGone || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
     }
-
-    /// <summary>The cluster may have grown while the client was idle, so an endpoint may lead to a member that it doesn't know.</summary>
-    private bool HasMissedOtherEndpoints() =>
-        _known.Where(address => !IsFormerMember(address)).Except(_members, StringComparer.OrdinalIgnoreCase).All(_missed.ContainsKey);
 
     private bool IsFormerMember(string address) =>
         _members.Length > 0 && !_members.Concat(options.Endpoints).Contains(address, StringComparer.OrdinalIgnoreCase);

@@ -196,6 +196,22 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_client_finds_its_recovered_member_beside_an_empty_cluster_at_the_other_addresses(int survivorAt)
+    {
+        ScriptedNode survivor = Node(Own, epoch: 1);
+        await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(TimeProvider.System);
+        for (int member = 0; member < 3; member++)
+            await StartAsync(member == survivorAt ? survivor : Node(Other), _ports[member]);
+
+        await QueryAsync(client);
+
+        Assert.Single(CallsOf(survivor));
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_client_that_knew_one_member_tries_its_other_endpoints_before_it_moves(bool hasGrown)
