@@ -215,9 +215,9 @@ internal sealed class NodeParts
     /// <summary>Requests a change of the cluster. Any thread.</summary>
     public void Administer(AdministrationRequest request)
     {
-        // Removing the recovered node here would make this one forget the recovery.
+        // Removing the recovered node here would make this one forget the recovery. A second member would hide a stray.
         request = _audit.Watch(request);
-        string? refusal = Supervisor.MissedRecovery ?? (Supervisor.IsRemoved && request.Order.Action != AdministrationAction.TakeSnapshot
+        string? refusal = Supervisor.Superseded ?? (Supervisor.IsRemoved && request.Order.Action != AdministrationAction.TakeSnapshot
             ? $"Node '{Node.Options.Name}' isn't a member of the cluster. Send the request to a member."
             : null);
         if (refusal is not null)

@@ -51,9 +51,6 @@ internal sealed class Supervisor(
     /// <inheritdoc cref="MemberWatch.Superseded"/>
     public string? Superseded => members.Superseded;
 
-    /// <inheritdoc cref="MemberWatch.MissedRecovery"/>
-    public string? MissedRecovery => members.MissedRecovery;
-
     /// <inheritdoc cref="MemberWatch.IsStray"/>
     public bool IsStray => members.IsStray;
 

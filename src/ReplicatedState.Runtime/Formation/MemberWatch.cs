@@ -18,6 +18,7 @@ internal sealed class MemberWatch(
     private readonly HashSet<RaftId> _away = [];
     private readonly Dictionary<RaftId, long> _detourWarningsAtMs = [];
     private SystemState _seen = SystemState.Empty;
+    private Greeting? _seenForeigner;
     private string? _apart;
     private bool _wasMember;
     private volatile bool _isRemoved;
@@ -27,10 +28,7 @@ internal sealed class MemberWatch(
     /// <summary>Whether this node has learned of its removal from the cluster. Any thread.</summary>
     public bool IsRemoved => _isRemoved;
 
-    /// <summary>How this node has learned that a forced recovery replaced its cluster; null if it hasn't. Any thread.</summary>
-    public string? MissedRecovery => _missedRecovery;
-
-    /// <summary>Why this node takes no calls: the cluster that its callers mean goes on without it. Otherwise null. Any thread.</summary>
+    /// <summary>Why this node takes no calls or orders: it has missed a forced recovery, or is a stray. Else null. Any thread.</summary>
     public string? Superseded => _missedRecovery ?? _stray;
 
     /// <summary>Whether this node has founded a cluster alone, although another one has a member of its name. Any thread.</summary>
@@ -53,6 +51,7 @@ internal sealed class MemberWatch(
 
         _seen = cluster;
         WarnOfStrangers(cluster);
+        WarnOfStray(cluster);
         _isRemoved = HasLeft(cluster) || PeersSayRemoved();
         _missedRecovery ??= FindMissedRecovery(); // the survivor may move, or be replaced by an empty node
         _stray = IsAlone(cluster) && cluster.Removed.IsEmpty ? _stray ?? WhyStray() : null;
@@ -79,6 +78,20 @@ internal sealed class MemberWatch(
                     $"'{peer.Name}' waits to be taken in, and this node is alone in its cluster. Add the configured peers, "
                     + $"one after the other: POST /consensus/cluster/nodes, or IClusterAdmin.AddMemberAsync(\"{peer.Name}\").");
         }
+    }
+
+    /// <summary>A stray at a member's recorded address is refused in the log anyway. Only discovery finds one elsewhere.</summary>
+    private void WarnOfStray(SystemState cluster)
+    {
+        if (book.MetForeigner is not { } foreign || ReferenceEquals(foreign, _seenForeigner))
+            return;
+        _seenForeigner = foreign;
+        if (cluster.MemberNamed(foreign.Name) is { } member && member.Id != node.Identity.RaftId
+            && member.PeerAddress != foreign.PeerAddress && peers.Find(member.Id) is not { IsConnected: true })
+            handshake.Refusals.Tell(
+                foreign.Name,
+                $"{Mismatch(foreign)} It runs at {foreign.PeerAddress}, and has the name of a missing member. If that member has lost its "
+                + "data and founded a cluster, stop it at once: new clients may write to it.");
     }
 
     private void LookAt(Member member, long nowMs)
@@ -159,9 +172,9 @@ internal sealed class MemberWatch(
 
     /// <summary>The only founder of a grown cluster founds another when it loses its disk.</summary>
     private string? WhyStray() => book.MetForeigner is { } foreign && KnowsPredecessor(foreign)
-        ? $"{Mismatch(foreign)} The data directory of this node holds a cluster of its own, so it takes no calls. If it has lost its "
-            + "data, empty the directory again, list the other members in its peers, and readmit it. Otherwise stop the other cluster "
-            + "or give it another cluster_id, and restart this node."
+        ? $"{Mismatch(foreign)} The data directory of this node holds a cluster of its own, so it takes no calls. If the other cluster "
+            + "has your data, move that directory aside, list the other members in this node's peers, and readmit it. If this node has "
+            + "your data, stop the other cluster or give it another cluster_id, and restart this node."
         : null;
 
     private string? WhyApart()

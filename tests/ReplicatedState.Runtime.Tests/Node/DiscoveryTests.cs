@@ -74,6 +74,24 @@ public sealed class DiscoveryTests
     }
 
     [Fact]
+    public void Members_warn_once_of_a_missing_member_that_has_founded_a_cluster_at_another_address()
+    {
+        TestNode[] nodes = Start(3);
+        Form(nodes);
+        TestNode stray = nodes[0];
+        stray.Kill();
+        stray.Wipe();
+        stray.Options = stray.Options with { PeerAddress = "moved:1", ExpectedNodes = 1 };
+        stray.Start();
+        Form([stray]);
+
+        List(nodes, nodes);
+        _cluster.RunFor(60_000);
+
+        Assert.All(nodes[1..], static node => Assert.Equal(1, node.Log.Count("It runs at moved:1, and has the name of a missing member")));
+    }
+
+    [Fact]
     public void A_single_node_forms_its_cluster_only_when_discovery_lists_it()
     {
         TestNode[] nodes = Start(1, expected: 1);

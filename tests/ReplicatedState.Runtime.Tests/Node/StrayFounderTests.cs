@@ -54,13 +54,21 @@ public sealed class StrayFounderTests
     }
 
     [Fact]
-    public void The_wiped_founder_takes_calls_again_when_an_operator_has_given_it_a_second_member()
+    public void The_wiped_founder_takes_a_member_only_after_the_former_cluster_was_stopped_and_itself_restarted()
     {
         TestCluster cluster = Grown();
         TestNode stray = Wipe(cluster.Nodes[0]);
         cluster.RunUntil(() => stray.Leads() && stray.Running!.Status.WaitReason is not null);
 
         TestNode second = Wipe(cluster.Nodes[1]);
+        TestNode.Order refused = stray.Administer(AdministrationAction.AddMember, second.Name);
+        cluster.RunUntil(() => refused.Outcome is not null);
+        Assert.Contains("a cluster of its own", refused.Outcome!.Message, StringComparison.Ordinal);
+
+        cluster.Nodes[2].Kill();
+        stray.Kill();
+        stray.Start();
+        cluster.RunUntil(() => stray.Leads());
         MembershipSteps.Done(cluster, stray.Administer(AdministrationAction.AddMember, second.Name));
 
         AssertTakesCommands(cluster, stray);
