@@ -20,6 +20,10 @@ public sealed class StateHasher : IBufferWriter<byte>
 {
     private const int InitialSize = 1024;
     private const int MinimumRoom = 256;
+    private const int LargeBytes = 1024 * 1024;
+
+    /// <summary>Large texts aren't copied. Each belongs before the byte at its position, and behind its own length.</summary>
+    private List<(int At, string Text)>? _largeTexts;
     private byte[] _bytes = new byte[InitialSize];
     private int _length;
 
@@ -29,7 +33,9 @@ public sealed class StateHasher : IBufferWriter<byte>
     /// <summary>Returns the hash of everything added since <paramref name="mark"/>, and removes it.</summary>
     public UInt128 TakeHash(int mark)
     {
-        UInt128 hash = XxHash128.HashToUInt128(_bytes.AsSpan(mark, _length - mark));
+        UInt128 hash = _largeTexts is [.., var last] && last.At > mark
+            ? TakeHashWithTexts(mark, _largeTexts)
+            : XxHash128.HashToUInt128(_bytes.AsSpan(mark, _length - mark));
         _length = mark;
         return hash;
     }
@@ -119,7 +125,10 @@ public sealed class StateHasher : IBufferWriter<byte>
     {
         Add(value?.Length ?? -1);
         ReadOnlySpan<byte> units = MemoryMarshal.AsBytes(value.AsSpan());
-        units.CopyTo(Reserve(units.Length));
+        if (units.Length >= LargeBytes)
+            (_largeTexts ??= []).Add((_length, value!));
+        else
+            units.CopyTo(Reserve(units.Length));
     }
 
     /// <summary>Adds bytes.</summary>
@@ -200,11 +209,30 @@ public sealed class StateHasher : IBufferWriter<byte>
     /// <inheritdoc/>
     Span<byte> IBufferWriter<byte>.GetSpan(int sizeHint) => ((IBufferWriter<byte>)this).GetMemory(sizeHint).Span;
 
+    private UInt128 TakeHashWithTexts(int mark, List<(int At, string Text)> texts)
+    {
+        var hash = new XxHash128();
+        int first = texts.FindLastIndex(text => text.At <= mark) + 1;
+        int from = mark;
+        foreach ((int at, string text) in texts[first..])
+        {
+            hash.Append(_bytes.AsSpan(from..at));
+            hash.Append(MemoryMarshal.AsBytes(text.AsSpan()));
+            from = at;
+        }
+
+        hash.Append(_bytes.AsSpan(from.._length));
+        texts.RemoveRange(first, texts.Count - first);
+        return hash.GetCurrentHashAsUInt128();
+    }
+
     private Span<byte> Reserve(int size)
     {
         int end = checked(_length + size);
+
+        // With spare room, or the small value after a large one would need a second large array.
         if (end > _bytes.Length)
-            Array.Resize(ref _bytes, Math.Max(end, (int)Math.Min((uint)_bytes.Length * 2, (uint)Array.MaxLength)));
+            Array.Resize(ref _bytes, (int)Math.Min((long)end + (end < LargeBytes ? end : end / 8), Math.Max(end, Array.MaxLength)));
         Span<byte> room = _bytes.AsSpan(_length, size);
         _length = end;
         return room;

@@ -7,8 +7,8 @@ namespace ReplicatedState.Runtime.Memory;
 /// moving what it holds.
 /// </summary>
 /// <remarks>
-/// MessagePack asks for room for a whole value, and three times that for a string. If each such request began a piece, the pieces could be
-/// three quarters empty. So a large value that doesn't fit is written aside. It is then copied, unless it can be a full piece itself.
+/// MessagePack asks for room for a whole value. If each such request began a piece, the pieces could be half empty. So a large value that
+/// doesn't fit is written aside. It is then copied, unless it can be a full piece itself.
 /// </remarks>
 /// <param name="heap">Is checked before each further piece; null if the state has to be written in any case.</param>
 internal sealed class SnapshotBuffer(HeapGuard? heap = null) : IBufferWriter<byte>, IDisposable

@@ -21,6 +21,55 @@ public sealed class StateHasherTests
     }
 
     [Fact]
+    public void Large_texts_hash_as_their_bytes_on_both_sides_of_a_mark()
+    {
+        string[] texts = [.. "abcd".Select(static letter => new string(letter, 1 << 20))];
+
+        Assert.Equal(HashOf(AddUnits), HashOf(static (hasher, text) => hasher.Add(text)));
+
+        UInt128 HashOf(Action<StateHasher, string> add)
+        {
+            var hasher = new StateHasher();
+            add(hasher, texts[0]);
+            int mark = hasher.Mark;
+            Assert.Equal(new StateHasher().TakeHash(0), hasher.TakeHash(mark));
+            add(hasher, texts[1]);
+            add(hasher, texts[2]);
+            hasher.Add(7);
+            hasher.Add(hasher.TakeHash(mark));
+            add(hasher, texts[3]);
+            return hasher.TakeHash(0);
+        }
+
+        static void AddUnits(StateHasher hasher, string text)
+        {
+            hasher.Add(text.Length);
+            foreach (char unit in text)
+                hasher.Add(unit);
+        }
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 120)]
+    public void A_large_text_is_not_copied_and_a_large_array_only_once(bool isText, int percentMax)
+    {
+        byte[] bytes = new byte[8 << 20];
+        string text = new('a', bytes.Length / 2);
+        var hasher = new StateHasher();
+        long before = GC.GetAllocatedBytesForCurrentThread();
+
+        if (isText)
+            hasher.Add(text);
+        else
+            hasher.Add(bytes);
+        hasher.Add(1);
+        hasher.TakeHash(0);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, bytes.Length / 100 * percentMax);
+    }
+
+    [Fact]
     public void Adjacent_texts_are_separated_in_the_hash()
     {
         var first = new StateHasher();

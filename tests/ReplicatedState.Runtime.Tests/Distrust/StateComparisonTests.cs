@@ -60,10 +60,13 @@ public sealed class StateComparisonTests : IDisposable
             where TVersion : ISourceVersion => [new(TestCluster.Machine, StateMachineDefinition.Of<VersionedTally<TVersion>>())];
     }
 
-    [Fact]
-    public void A_state_that_cannot_be_hashed_quarantines_no_replica()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_state_that_cannot_be_hashed_quarantines_no_replica_and_stops_no_node(bool lacksMemory)
     {
-        TestCluster cluster = TestCluster.Formed(3, machines: ShapedTally<EndlessState>.Machines);
+        TestCluster cluster =
+            TestCluster.Formed(3, machines: lacksMemory ? ShapedTally<HugeState>.Machines : ShapedTally<EndlessState>.Machines);
         TestNode.Order order = cluster.Leader.Administer(AdministrationAction.CompareStates, group: TestCluster.Machine, timeoutMs: 3000);
         cluster.RunUntil(() => order.Outcome is not null && cluster.Nodes.All(static node => node.Log.Count("can't be hashed") > 0));
         Assert.NotEqual(AdministrationStatus.Done, order.Outcome!.Status);

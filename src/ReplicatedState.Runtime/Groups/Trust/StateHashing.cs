@@ -1,3 +1,4 @@
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Snapshots;
 
 namespace ReplicatedState.Runtime.Groups;
@@ -18,6 +19,10 @@ internal sealed class StateHashing(GatedMachine machine) : MachineTask
         {
             lock (machine.Gate)
                 Hash = machine.Machine.ComputeStateHash();
+        }
+        catch (Exception error) when (HeapGuard.Explains(error))
+        {
+            Flaw = "The heap has no room. Raise the process's memory limit."; // hashing changes nothing, so the machine can go on
         }
         catch (Exception error) when (SnapshotReadBack.IsOfTheState(error))
         {

@@ -13,15 +13,22 @@ internal interface ISourceShape
 
     static virtual string Order => "";
 
-    /// <summary>Whether the state has a reference cycle and so can't be hashed.</summary>
-    static virtual bool IsEndless => false;
+    /// <summary>What hashing the state throws; null if it has a hash.</summary>
+    static virtual Exception? HashFailure => null;
 }
 
 internal sealed class EndlessState : ISourceShape
 {
     public static int Members => 7;
 
-    public static bool IsEndless => true;
+    public static Exception HashFailure => new InsufficientExecutionStackException();
+}
+
+internal sealed class HugeState : ISourceShape
+{
+    public static int Members => 7;
+
+    public static Exception HashFailure => new InsufficientMemoryException();
 }
 
 internal sealed class SevenMembers : ISourceShape
@@ -100,5 +107,5 @@ internal sealed class ShapedTally<TSource> : IReplicatedStateMachine<ShapedTally
     public void ReadSnapshot(ref MessagePackReader reader, int version) => _tally.ReadSnapshot(ref reader, version);
 
     public UInt128 ComputeStateHash(int version) =>
-        TSource.IsEndless ? throw new InsufficientExecutionStackException() : _tally.ComputeStateHash(version);
+        TSource.HashFailure is { } failure ? throw failure : _tally.ComputeStateHash(version);
 }
