@@ -134,11 +134,12 @@ internal sealed class ClusterPin(ReplicatedStateClientOptions options)
         int size = Math.Max(_members.Length, _membersBehindGateway);
         bool isSurelyGone = size <= 1 || _members.Count(member => _missed.GetValueOrDefault(member).Found == named) > size / 2;
 
-        // Each address is tried first: the cluster may have grown, or have been recovered on one member. Only attempts after the wait
-        // count, because the client may have been idle while the members came back.
-        long since = _foundOtherAt ??= options.TimeProvider.GetTimestamp();
+        // Each address is tried first: the cluster may have grown, or have been recovered on one member. Only attempts since the other
+        // cluster was found count, and after the wait, because the members may have come back meanwhile.
+        long since = _foundOtherAt ??= _missed[foundAt].At;
+        TimeSpan wait = isSurelyGone ? TimeSpan.Zero : Patience;
         return _known.Where(address => !IsFormerMember(address)).Append(foundAt).All(address => _missed.TryGetValue(address, out var miss)
-            && (isSurelyGone || options.TimeProvider.GetElapsedTime(since, miss.At) >= Patience));
+            && options.TimeProvider.GetElapsedTime(since, miss.At) >= wait);
     }
 
     private bool IsFormerMember(string address) =>

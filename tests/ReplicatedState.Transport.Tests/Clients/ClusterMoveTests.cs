@@ -196,13 +196,18 @@ public abstract class ClusterMoveTests(bool isTcp) : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(0)]
-    [InlineData(1)]
-    [InlineData(2)]
-    public async Task A_client_finds_its_recovered_member_beside_an_empty_cluster_at_the_other_addresses(int survivorAt)
+    [InlineData(0, false)]
+    [InlineData(1, false)]
+    [InlineData(2, false)]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public async Task A_client_finds_its_recovered_member_beside_an_empty_cluster_at_the_other_addresses(int survivorAt, bool sawOutage)
     {
         ScriptedNode survivor = Node(Own, epoch: 1);
         await using ReplicatedStateClient client = await ConnectAndStopThreeAsync(TimeProvider.System);
+        if (sawOutage)
+            await Assert.ThrowsAsync<ClusterUnreachableException>(() => QueryAsync(client));
         for (int member = 0; member < 3; member++)
             await StartAsync(member == survivorAt ? survivor : Node(Other), _ports[member]);
 
