@@ -111,7 +111,7 @@ internal sealed class Supervisor(
                 SupersededChanged?.Invoke();
             groups.Look();
             reconciler.Look(now);
-            administrator.Look(now, IsRemoved);
+            administrator.Look(now, IsRemoved, Superseded);
             cursors.Expire(now);
             starvation.Look(_lookIntervalMs);
             heap.Look(now);

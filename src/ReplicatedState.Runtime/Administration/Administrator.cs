@@ -85,7 +85,8 @@ internal sealed class Administrator(
     /// <summary>Advances every open order.</summary>
     /// <param name="nowMs">The time.</param>
     /// <param name="isRemoved">Whether this node has learned that it has left the cluster.</param>
-    public void Look(long nowMs, bool isRemoved)
+    /// <param name="superseded">Why this node takes no orders; null if it does. An order may have waited since before that.</param>
+    public void Look(long nowMs, bool isRemoved, string? superseded)
     {
         lock (_gate)
         {
@@ -100,7 +101,10 @@ internal sealed class Administrator(
         for (int i = _open.Count - 1; i >= 0; i--)
         {
             OpenOrder open = _open[i];
-            if (((isRemoved ? OfOwnRemoval(open) : null) ?? Advance(open, nowMs)) is not { } outcome)
+            AdministrationOutcome? outcome = superseded is not null && !MayGoOn(open)
+                ? AdministrationOutcome.Refuse(AdministrationRefusal.Rejected, superseded)
+                : (isRemoved ? OfOwnRemoval(open) : null) ?? Advance(open, nowMs);
+            if (outcome is null)
                 continue;
             _open.RemoveAt(i);
             _refusals.Note(open, outcome, SystemTerm);

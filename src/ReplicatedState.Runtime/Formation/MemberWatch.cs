@@ -171,7 +171,7 @@ internal sealed class MemberWatch(
     }
 
     /// <summary>The only founder of a grown cluster founds another when it loses its disk.</summary>
-    private string? WhyStray() => book.MetForeigner is { } foreign && KnowsPredecessor(foreign)
+    private string? WhyStray() => book.MetForeigner is { } foreign && SeeksPredecessor(foreign)
         ? $"{Mismatch(foreign)} The data directory of this node holds a cluster of its own, so it takes no calls. If the other cluster "
             + "has your data, move that directory aside, list the other members in this node's peers, and readmit it. If this node has "
             + "your data, stop the other cluster or give it another cluster_id, and restart this node."
@@ -201,15 +201,11 @@ internal sealed class MemberWatch(
         node.Options.Peers.Count > 1 || node.Options.ExpectedNodes > 1 || foreign.PeerNames.Contains(node.Options.Name);
 
     /// <summary>
-    /// Whether a foreigner knows this node's name with another id. The name alone isn't enough, because the foreigner may be the stray. Nor
-    /// is the id alone, because this node may have got the address of a stranger.
+    /// Whether a foreigner has dialled this node's name with another id. The name alone isn't enough, because the foreigner may be the
+    /// stray. Nor is the id alone, because this node may have got the address of a stranger.
     /// </summary>
-    private bool KnowsPredecessor(Greeting foreign)
-    {
-        (string name, RaftId own) = (node.Options.Name, node.Identity.RaftId);
-        return foreign.Others.Any(other => other.Name == name && other.Node != own)
-            || (foreign.PeerNames.Contains(name) && !foreign.Expected.IsNone && foreign.Expected != own);
-    }
+    private bool SeeksPredecessor(Greeting foreign) =>
+        foreign.ExpectedName == node.Options.Name && !foreign.ExpectedId.IsNone && foreign.ExpectedId != node.Identity.RaftId;
 
     /// <summary>A joining node reads records in which the founder is alone.</summary>
     private bool IsAlone(SystemState cluster) => cluster.Members.Count == 1 && cluster.Members.ContainsKey(node.Identity.RaftId);

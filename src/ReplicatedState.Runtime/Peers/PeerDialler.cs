@@ -12,7 +12,8 @@ internal sealed class PeerDialler(
     NodeContext node, ClusterView view, Handshake handshake, SupervisorQueue supervisor, IFrameRouter router, Peer peer) : IPeerDialler
 {
     /// <inheritdoc/>
-    public void WriteHello(Lane lane, IBufferWriter<byte> into) => handshake.Own().Write(FrameKind.Hello, into, peer.Id);
+    public void WriteHello(Lane lane, IBufferWriter<byte> into) =>
+        (handshake.Own() with { ExpectedName = peer.Name }).Write(FrameKind.Hello, into, peer.Id);
 
     /// <inheritdoc/>
     public bool OnWelcome(Lane lane, ReadOnlySequence<byte> welcome) => OnWelcome(lane, welcome, proof: null);

@@ -52,8 +52,11 @@ internal sealed record Greeting(
     /// <summary>Whether its release knows frames of kind <see cref="FrameKind.NodeHeartbeat"/>.</summary>
     public bool ReadsNodeHeartbeats { get; init; }
 
-    /// <summary>In a received greeting, the id that its sender expects here; none if it knows none, or its release doesn't say.</summary>
-    public RaftId Expected { get; private init; }
+    /// <summary>The name of the node that it dials; empty in other greetings, or if its release doesn't send it.</summary>
+    public string ExpectedName { get; init; } = "";
+
+    /// <summary>In a received greeting, the id that it knows for that node; none if it knows none.</summary>
+    public RaftId ExpectedId { get; private init; }
 
     private static readonly ImmutableSortedDictionary<string, string> NoLabels =
         ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
@@ -95,7 +98,8 @@ internal sealed record Greeting(
 
         // These fields follow the end of the original greeting. Older nodes skip them, and this node skips what newer nodes write behind
         // them.
-        bool writesPlacement = ClientAddress.Length > 0 || Labels.Count > 0 || ReadsNodeHeartbeats;
+        bool writesHeartbeats = ReadsNodeHeartbeats || ExpectedName.Length > 0;
+        bool writesPlacement = ClientAddress.Length > 0 || Labels.Count > 0 || writesHeartbeats;
         if (writesPlacement || MessageBytesMax > 0 || Machines.Any(static machine => machine.EncodingHash != 0))
         {
             WriteEncodings(writer);
@@ -111,8 +115,10 @@ internal sealed record Greeting(
 
         if (writesPlacement)
             WritePlacement(writer);
-        if (ReadsNodeHeartbeats)
-            writer.Bool(true);
+        if (writesHeartbeats)
+            writer.Bool(ReadsNodeHeartbeats);
+        if (ExpectedName.Length > 0)
+            writer.Text(ExpectedName);
         new FrameHeader(FrameHeader.VersionMin, kind, Cluster ?? Guid.Empty, Epoch, Node, to).Seal(frame);
         into.Write(frame.Written.Span);
     }
@@ -162,12 +168,13 @@ internal sealed record Greeting(
             machines,
             refusal.Length == 0 ? null : refusal)
         {
-            Expected = header.To,
             MessageBytesMax = messageBytesMax,
             Others = others,
             ClientAddress = reader.End ? "" : reader.Text("The address for clients"),
             Labels = reader.End ? NoLabels : ReadLabels(ref reader),
             ReadsNodeHeartbeats = !reader.End && reader.Bool(),
+            ExpectedName = reader.End ? "" : reader.Text("The dialled node's name"),
+            ExpectedId = header.To,
         };
     }
 

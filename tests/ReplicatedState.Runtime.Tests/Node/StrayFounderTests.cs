@@ -28,10 +28,12 @@ public sealed class StrayFounderTests
         Assert.Null(((IRequestSink)stray.Running!).Identity!.ClusterGuid);
     }
 
-    [Fact]
-    public void A_member_that_has_heard_nobody_since_its_restart_stops_the_wiped_founder_too()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_that_has_heard_nobody_since_its_restart_stops_the_wiped_founder_too(bool isAmongItsPeers)
     {
-        TestCluster cluster = Grown(newcomers: 1);
+        TestCluster cluster = Grown(isAmongItsPeers, newcomers: 1);
         cluster.Nodes[1].Kill();
         TestNode stray = Wipe(cluster.Nodes[0]);
         cluster.Nodes[1].Start();
@@ -40,11 +42,28 @@ public sealed class StrayFounderTests
     }
 
     [Fact]
-    public void A_single_node_goes_on_at_the_former_address_of_another_clusters_member()
+    public void An_addition_that_has_waited_since_before_the_meeting_is_refused()
+    {
+        TestCluster cluster = Grown(newcomers: 1);
+        cluster.Nodes[1].Kill();
+        TestNode stray = Wipe(cluster.Nodes[0]);
+        cluster.RunUntil(() => stray.Leads());
+        TestNode.Order waiting = stray.Administer(AdministrationAction.AddMember, "n3", timeoutMs: 60_000);
+
+        cluster.Nodes[1].Start();
+        cluster.RunUntil(() => waiting.Outcome is not null);
+
+        Assert.Contains("a cluster of its own", waiting.Outcome!.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("other")]
+    [InlineData("n2")]
+    public void A_single_node_goes_on_at_the_former_address_of_another_clusters_member_with_another_name(string name)
     {
         TestCluster cluster = Grown();
         TestNode single = cluster.Nodes[0];
-        single.Options = single.Options with { Name = "other", Peers = [] };
+        single.Options = single.Options with { Name = name, Peers = [] };
 
         Wipe(single);
         cluster.RunUntil(() => single.Leads() && single.Log.Count("ClusterMismatch") > 0);
