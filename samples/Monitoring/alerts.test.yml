@@ -189,6 +189,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: replicatedstate_heap_live_bytes{job="replicatedstate",instance="n1"}
+        values: 300x4 800x9 590x9 610x40 300x40
+      - series: replicatedstate_heap_limit_bytes{job="replicatedstate",instance="n1"}
+        values: 1000x110
+    alert_rule_test:
+      - { alertname: ReplicatedStateHeapNearlyFull, eval_time: 14m }
+      - { alertname: ReplicatedStateHeapNearlyFull, eval_time: 24m }
+      - alertname: ReplicatedStateHeapNearlyFull
+        eval_time: 50m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: replicatedstate, instance: n1 }
+            exp_annotations:
+              summary: "Live objects fill more than 60% of the heap of n1"
+              runbook: docs/runbook.md#replicatedstateheapnearlyfull
+      - { alertname: ReplicatedStateHeapNearlyFull, eval_time: 90m }
+
+  - interval: 1m
+    input_series:
       - series: replicatedstate_storage_full{job="replicatedstate",instance="n1"}
         values: 0x20 1x40 0x40
     alert_rule_test:

@@ -90,6 +90,15 @@ groups:
           summary: "{{ $labels.instance }} takes no writes for lack of space"
           runbook: docs/runbook.md#replicatedstatediskfull
 
+      - alert: ReplicatedStateHeapNearlyFull
+        # A collection during a snapshot counts the copies of the state. The node collects again within five minutes.
+        expr: replicatedstate_heap_live_bytes > 0.6 * replicatedstate_heap_limit_bytes
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Live objects fill more than 60% of the heap of {{ $labels.instance }}"
+          runbook: docs/runbook.md#replicatedstateheapnearlyfull
+
       - alert: ReplicatedStateCertificateExpiring
         expr: replicatedstate_certificate_expiry_seconds < 14 * 86400
         for: 5m

@@ -52,7 +52,8 @@ public sealed class AdvancedSection
 
     /// <summary>
     /// After the process was idle for this long, it returns free memory to the system with one blocking garbage collection. Large heaps are
-    /// left alone. From 1 s to 1 day, or zero for never. Default: 1 minute.
+    /// left alone. From 1 s to 1 day, or zero for never, which also ends the background collections that measure a heap that is over 60 %
+    /// full. Default: 1 minute.
     /// </summary>
     public TimeSpan ReleaseMemoryAfter { get; set; } = TimeSpan.FromMinutes(1);
 

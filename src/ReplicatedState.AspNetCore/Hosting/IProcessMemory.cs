@@ -1,6 +1,6 @@
 namespace ReplicatedState.AspNetCore.Hosting;
 
-/// <summary>What <see cref="IdleMemoryRelease"/> needs of the process.</summary>
+/// <summary>What <see cref="IdleMemoryRelease"/> and <see cref="LiveHeapRefresh"/> need of the process.</summary>
 internal interface IProcessMemory
 {
     /// <summary>The CPU time of all threads since the start.</summary>

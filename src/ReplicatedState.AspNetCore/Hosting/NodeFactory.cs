@@ -22,6 +22,7 @@ internal static class NodeFactory
         IScheduler scheduler,
         IClock clock,
         IDisk disk,
+        IHeap heap,
         LogStoreFactory stores,
         IMeterFactory meters,
         ILoggerFactory loggers)
@@ -39,7 +40,7 @@ internal static class NodeFactory
                 Loggers = loggers,
                 Meter = meters.Create(StatusMetrics.MeterName),
                 IsThreadPoolWaiting = new ThreadPoolProbe().IsWaiting,
-                Heap = new ProcessHeap(),
+                Heap = heap,
             },
             [.. machines]);
     }

@@ -27,6 +27,7 @@ using ReplicatedState.Client;
 using ReplicatedState.Client.Grpc;
 using ReplicatedState.Client.Tcp;
 using ReplicatedState.Runtime.Administration;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.Scheduling;
@@ -118,6 +119,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
     private static void AddNode(IServiceCollection services)
     {
         services.TryAddSingleton<IClock, SystemClock>();
+        services.TryAddSingleton<IHeap, ProcessHeap>();
         services.TryAddSingleton(static _ => LocalDisk.ForThisSystem());
         services.TryAddSingleton<IScheduler>(provider => new ThreadedScheduler(provider.GetRequiredService<IClock>()));
         services.AddReplicatedStateGrpcTransport();
@@ -147,6 +149,7 @@ public static class ReplicatedStateApplicationBuilderExtensions
             provider.GetRequiredService<IScheduler>(),
             provider.GetRequiredService<IClock>(),
             provider.GetRequiredService<IDisk>(),
+            provider.GetRequiredService<IHeap>(),
             provider.GetRequiredService<LogStoreFactory>(),
             provider.GetRequiredService<IMeterFactory>(),
             provider.GetRequiredService<ILoggerFactory>()));
@@ -162,6 +165,11 @@ public static class ReplicatedStateApplicationBuilderExtensions
             new ProcessMemory(),
             TimeProvider.System,
             provider.GetRequiredService<ILogger<IdleMemoryRelease>>()));
+        services.AddHostedService(static provider => new LiveHeapRefresh(
+            provider.GetRequiredService<NodeConfiguration>().Options,
+            new ProcessMemory(),
+            provider.GetRequiredService<IHeap>().LimitBytes,
+            TimeProvider.System));
         services.AddSingleton<BackupSchedule>().AddHostedService(static provider => provider.GetRequiredService<BackupSchedule>());
     }
 

@@ -7,6 +7,7 @@ using ReplicatedState.AspNetCore.Health;
 using ReplicatedState.AspNetCore.Security;
 using ReplicatedState.AspNetCore.Status;
 using ReplicatedState.Consensus;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Node;
 
 namespace ReplicatedState.AspNetCore.Observability;
@@ -14,7 +15,7 @@ namespace ReplicatedState.AspNetCore.Observability;
 /// <summary>The instruments that are read from the node's status when they are collected. They cost calls nothing.</summary>
 internal sealed class StatusMetrics(
     IMeterFactory meters, LiveOptions live, ReplicatedNode node, HealthMonitor health, DiskSampler disk, NodeSecurity security,
-    BackupSchedule backups) : IHostedService
+    BackupSchedule backups, IHeap heap) : IHostedService
 {
     public const string MeterName = "ReplicatedState";
     public const string Prefix = "replicatedstate.";
@@ -46,6 +47,7 @@ internal sealed class StatusMetrics(
     public Task StartAsync(CancellationToken cancellationToken)
     {
         PublishNode();
+        PublishMemory();
         PublishConsensus();
         PublishCalls();
         PublishStorage();
@@ -67,8 +69,19 @@ internal sealed class StatusMetrics(
         Gauge("cluster.size", "{node}", "Members of the cluster, learners included", OfNode(n => n.Members.Count));
         Gauge("cluster.healthy_nodes", "{node}", "Members to which this node is connected, itself included",
             OfNode(n => n.Members.Count(member => member.IsConnected)));
-        Gauge("memory.usage", "By", "Memory for entries, messages and captured states", OfNode(n => n.MemoryBytes));
         Gauge("certificate.expiry", "s", "Time until the first certificate of a file expires; negative afterwards", _ => Expiries());
+    }
+
+    private void PublishMemory()
+    {
+        Gauge("memory.usage", "By", "Memory for entries, messages and captured states", OfNode(n => n.MemoryBytes));
+        Gauge("memory.resident", "By", "Physical memory of the process", OfNode(_ => Environment.WorkingSet));
+        Gauge("heap.limit", "By", "The most memory that the managed heap may take", OfNode(_ => heap.LimitBytes));
+        Gauge("heap.used", "By", "Size of all managed objects, garbage included", OfNode(_ => heap.UsedBytes));
+        Gauge("heap.live", "By", "Size of the objects that the last full collection has kept",
+            OfNode(_ => Math.Min(heap.SurvivingBytes, heap.UsedBytes)));
+        Counter("gc.pause", "s", "Time for which garbage collections have paused the process",
+            OfNode(_ => GC.GetTotalPauseDuration().TotalSeconds));
     }
 
     private void PublishConsensus()

@@ -130,9 +130,12 @@ public sealed class AlertTests : IAsyncLifetime
     {
         _authority.Issue("n1.pem", ["n1"], daysValid: 3);
         N2.Computer.SkewMs = 60_000;
+        N2.Computer.HeapShare = 0.61;
         N3.Computer.Free = 900 << 20;
         await FiresAsync("CertificateExpiring", N1);
         await FiresAsync("ClockSkew", N1);
+        await FiresAsync("HeapNearlyFull", N2);
+        Assert.Contains("heap_limit_bytes", await StepAsync("HeapNearlyFull", 1, N2));
         await FiresAsync("DiskNearlyFull", N3);
         Assert.Contains($"storage_free_bytes {900 << 20}", await StepAsync("DiskNearlyFull", 1, N3));
         N3.Computer.Free = 100 << 20;
@@ -142,7 +145,7 @@ public sealed class AlertTests : IAsyncLifetime
         Assert.Contains("it resumes when", await StepAsync("DiskFull", 1, N3));
 
         _authority.Issue("n1.pem", ["n1"]);
-        N2.Computer.SkewMs = 0;
+        (N2.Computer.SkewMs, N2.Computer.HeapShare) = (0, 0);
         N3.Computer.Free = 2 * (long)(await N3.MetricAsync("storage_low_space_bytes"))!;
         await AllEndAsync();
     }

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using ReplicatedState.AspNetCore.Tests.Security;
 using ReplicatedState.Integration;
 using ReplicatedState.Integration.Nodes;
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
 
@@ -61,7 +62,7 @@ internal sealed class ObservedNode(string name) : IAsyncDisposable
         // The application's own URL stays without TLS where the nodes use it.
         builder.Configuration["urls"] = $"http://{HttpAddress}";
         builder.Configuration.AddInMemoryCollection(Keys.Select(static key => KeyValuePair.Create(PathOf(key.Key), (string?)key.Value)));
-        builder.Services.AddSingleton<IClock>(Computer).AddSingleton<IDisk>(Computer);
+        builder.Services.AddSingleton<IClock>(Computer).AddSingleton<IDisk>(Computer).AddSingleton<IHeap>(Computer);
         if (Discovery is not null)
             builder.Services.AddSingleton(Discovery);
         AddServices?.Invoke(builder.Services);

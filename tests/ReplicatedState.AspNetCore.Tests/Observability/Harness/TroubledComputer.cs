@@ -1,13 +1,15 @@
+using ReplicatedState.Runtime.Memory;
 using ReplicatedState.Runtime.Scheduling;
 using ReplicatedState.Runtime.Storage;
 
 namespace ReplicatedState.AspNetCore.Tests.Observability;
 
-/// <summary>The real clock and disk of a node, with faults that a test can turn on and off.</summary>
-internal sealed class TroubledComputer : IClock, IDisk
+/// <summary>The real clock, disk and heap of a node, with faults that a test can turn on and off.</summary>
+internal sealed class TroubledComputer : IClock, IDisk, IHeap
 {
     private readonly SystemClock _clock = new();
     private readonly IDisk _disk = LocalDisk.ForThisSystem();
+    private readonly ProcessHeap _heap = new();
 
     public long SkewMs { get; set; }
 
@@ -15,6 +17,9 @@ internal sealed class TroubledComputer : IClock, IDisk
     public long SkippedMs { get; set; }
 
     public long Free { get; set; } = 1L << 40;
+
+    /// <summary>The share of the heap's limit that further live objects seem to take.</summary>
+    public double HeapShare { get; set; }
 
     /// <summary>Runs before each sync of a file.</summary>
     public Action? OnSync { get; set; }
@@ -45,6 +50,18 @@ internal sealed class TroubledComputer : IClock, IDisk
     public long MonotonicMs => _clock.MonotonicMs + SkippedMs;
 
     public long MonotonicUs => _clock.MonotonicUs + (SkippedMs * 1000);
+
+    public long LimitBytes => _heap.LimitBytes;
+
+    public long UsedBytes => _heap.UsedBytes + (long)(LimitBytes * HeapShare);
+
+    public long SurvivingBytes => _heap.SurvivingBytes + (long)(LimitBytes * HeapShare);
+
+    public long CommittedBytes => _heap.CommittedBytes;
+
+    public long AllocatedByThread => _heap.AllocatedByThread;
+
+    public void Collect() => _heap.Collect();
 
     public IStorageFile Open(string path, FileOpenMode mode) => new SyncedFile(_disk.Open(path, mode), this);
 
