@@ -19,6 +19,9 @@ internal sealed class DivergingTally : IReplicatedStateMachine<DivergingTally>
     /// <summary>An amount that it adds to the state only, so that replies stay equal.</summary>
     public static long HiddenDivergence { get; set; }
 
+    /// <summary>How many of the next hashes run out of memory, on any node.</summary>
+    public static int FailingHashes { get; set; }
+
     public static StateMachineManifest Manifest => Tally.Manifest;
 
     public static Type ClientType => Tally.ClientType;
@@ -57,5 +60,6 @@ internal sealed class DivergingTally : IReplicatedStateMachine<DivergingTally>
 
     public void ReadSnapshot(ref MessagePackReader reader, int version) => _tally.ReadSnapshot(ref reader, version);
 
-    public UInt128 ComputeStateHash(int version) => _tally.ComputeStateHash(version);
+    public UInt128 ComputeStateHash(int version) =>
+        FailingHashes-- > 0 ? throw new InsufficientMemoryException() : _tally.ComputeStateHash(version);
 }

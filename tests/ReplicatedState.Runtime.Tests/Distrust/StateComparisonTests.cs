@@ -135,6 +135,30 @@ public sealed class StateComparisonTests : IDisposable
     }
 
     [Fact]
+    public void A_difference_of_states_is_decided_after_the_leader_has_lacked_the_memory_for_one_hash()
+    {
+        TestCluster cluster = DivergingCluster.Start(3, out TestNode diverging);
+        DivergingCluster.MakeLeader(cluster, diverging);
+        TestNode third = cluster.Nodes.First(node => node != diverging);
+        third.Kill();
+        DivergingTally.HiddenDivergence = 1;
+        Add(cluster);
+        cluster.RunFor(200);
+        Reset();
+        diverging.Carry(GroupOperationKind.CompareStates);
+        cluster.RunUntil(() => diverging.Group()!.Quarantine is not null);
+        third.Machines = diverging.Machines;
+        DivergingTally.FailingHashes = 2; // the third voter's, and the leader's when it repeats the order
+
+        third.Start();
+
+        cluster.RunUntil(() => diverging.Log.Count("can't be hashed") == 1);
+        Assert.Equal(1, third.Log.Count("can't be hashed"));
+        cluster.RunUntil(() => diverging.Group() is { SnapshotsInstalled: 1, Quarantine: null });
+        cluster.AssertReplicasBecomeEqual();
+    }
+
+    [Fact]
     public void A_machine_that_runs_on_a_worker_is_hashed_at_the_same_index()
     {
         TestCluster cluster = DivergingCluster.Start(3, out _);
@@ -230,5 +254,5 @@ public sealed class StateComparisonTests : IDisposable
         cluster.RunUntil(() => call.IsComplete);
     }
 
-    private static void Reset() => DivergingTally.Divergence = DivergingTally.HiddenDivergence = 0;
+    private static void Reset() => DivergingTally.Divergence = DivergingTally.HiddenDivergence = DivergingTally.FailingHashes = 0;
 }

@@ -22,8 +22,9 @@ internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReport
     public void OnLeaderChanged() => _repetitions = 0;
 
     /// <summary>
-    /// Orders another hash if a voter, or a suspect learner, is up and hasn't reported the last one: it may have begun behind that index.
-    /// The pauses double, because it may only be slow, and has to hash for every order.
+    /// Orders another hash if a voter, or a suspect learner, is up and hasn't reported the leader's last one: it may have begun behind
+    /// that index, or the leader may have failed at a later one. The pauses double, because it may only be slow, and has to hash for every
+    /// order.
     /// </summary>
     public void RepeatIfMissed(Configuration members, HashComparison states, long nowMs)
     {
@@ -38,7 +39,7 @@ internal sealed class StateHashOrders(RaftCore core, OwnHashes own, MemberReport
             && (members.IsVoter(member) || reports.DoubtsItsState(member) || states.Differs(member))
             && reports.IsTrusted(member)
             && reports.IsAround(member, nowMs)
-            && reports.Of(member).State.Index < own.State.Index);
+            && reports.Of(member).State.Index != own.State.Index);
 
     private void Propose()
     {
