@@ -16,6 +16,9 @@ internal sealed class Database : IDisposable
         ["Multiplexing", "Write Coalescing Buffer Threshold Bytes", "WriteCoalescingBufferThresholdBytes"];
 
     private readonly NpgsqlDataSource _source;
+    private readonly bool _readsPasswordFile;
+    private volatile bool _hasConnected;
+    private volatile bool _isPooled;
 
     public Database(PostgresOptions options, string schema)
     {
@@ -39,7 +42,10 @@ internal sealed class Database : IDisposable
         settings.HostRecheckSeconds = Math.Min(settings.HostRecheckSeconds, 1);
         Schema = schema;
         ReconnectTimeout = options.ReconnectTimeout;
-        Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}, port {settings.Port}";
+        AcceptsLostCommits = options.AcceptsLostCommits;
+        _readsPasswordFile = settings.Password is null && Environment.GetEnvironmentVariable("PGPASSWORD") is null;
+        bool namesPorts = settings.Host.Split(',').All(NamesPort);
+        Name = $"schema {Sql.Quote(schema)} of PostgreSQL at {settings.Host}{(namesPorts ? "" : $", port {settings.Port}")}";
         _source = new NpgsqlSlimDataSourceBuilder(settings.ConnectionString) { Name = "ReplicatedState" }
             .EnableTransportSecurity()
             .EnableArrays()
@@ -54,9 +60,30 @@ internal sealed class Database : IDisposable
 
     public TimeSpan ReconnectTimeout { get; }
 
-    public NpgsqlConnection Connect() => _source.OpenConnection();
+    /// <inheritdoc cref="PostgresOptions.AcceptsLostCommits"/>
+    public bool AcceptsLostCommits { get; }
+
+    /// <summary>Whether a refused password may be amid its rotation. Npgsql reads a password file for each connection.</summary>
+    public bool AwaitsNewPassword => _readsPasswordFile && _hasConnected;
+
+    /// <summary>The start of a failure's message, because the rest may name a wrong cause. Empty on a direct connection.</summary>
+    public string PoolerHint => _isPooled
+        ? "The connection passes a pooler. If that is in transaction mode, it causes the following: connect directly, and change no data. "
+        : "";
+
+    public NpgsqlConnection Connect()
+    {
+        NpgsqlConnection connection = _source.OpenConnection();
+        _hasConnected = true;
+        return connection;
+    }
+
+    /// <summary>Notes whether a connection passes a pooler, which announces a process id of its own.</summary>
+    public void LookForPooler(NpgsqlConnection connection) => _isPooled = connection.Holds("pg_backend_pid() <> $1", connection.ProcessID);
 
     public void Dispose() => _source.Dispose();
+
+    private static bool NamesPort(string host) => host.AsSpan().Count(':') == 1 || host.Contains("]:", StringComparison.Ordinal);
 
     private static bool HoldsMore(string host) =>
         host.Contains('=', StringComparison.Ordinal) || host.Contains("://", StringComparison.Ordinal);

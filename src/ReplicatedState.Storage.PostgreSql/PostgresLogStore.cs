@@ -267,7 +267,11 @@ public sealed class PostgresLogStore : ILogStore
     private StorageFailedException Fail(Exception error) => _failure ??= error switch
     {
         StorageFailedException known => known,
-        InvalidDataException => new($"The {_database.Name} is damaged: {error.Message}. {Database.WayOut}", error),
-        _ => new($"The {_database.Name} can't be used: {error.Message}", error),
+        InvalidDataException => new($"{_database.PoolerHint}The {_database.Name} is damaged: {error.Message}. {Database.WayOut}", error),
+        PostgresException { SqlState: PostgresErrorCodes.InvalidPassword } => new(
+            $"The {_database.Name} can't be used: {error.Message}. A connection string is read at the start; a Passfile in it is read "
+            + "for each connection, so use that for a password that changes.",
+            error),
+        _ => new($"{_database.PoolerHint}The {_database.Name} can't be used: {error.Message}", error),
     };
 }

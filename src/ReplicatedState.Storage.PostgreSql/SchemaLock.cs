@@ -45,7 +45,8 @@ internal sealed class SchemaLock(Database database)
         }
 
         throw new StorageFailedException(
-            $"The {database.Name} is in use by another process. Give each node its own storage.postgres_options.schema.")
+            $"{database.PoolerHint}The {database.Name} is in use by another process. "
+            + "Give each node its own storage.postgres_options.schema.")
         {
             IsInUse = true,
         };

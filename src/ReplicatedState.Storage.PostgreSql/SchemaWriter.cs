@@ -15,6 +15,10 @@ namespace ReplicatedState.Storage.PostgreSql;
 internal sealed class SchemaWriter : IDisposable
 {
     private const int Format = 1;
+
+    /// <summary>The count leaps by this after lost commits, so that the server that has them is refused from then on.</summary>
+    private const long LostCommitsGap = 1L << 40;
+
     private readonly long _writerId = (long)new SystemEntropy().DrawUInt64();
     private readonly DataDirectory _directory;
     private readonly Database _database;
@@ -40,7 +44,7 @@ internal sealed class SchemaWriter : IDisposable
     {
         _directory = directory;
         _link = link;
-        _confirmed = link?.Transactions ?? 0;
+        _confirmed = database.AcceptsLostCommits ? 0 : link?.Transactions ?? 0;
         _database = database;
         _lock = new SchemaLock(database);
         _session = new Session(database, Prepare, logger);
@@ -54,9 +58,14 @@ internal sealed class SchemaWriter : IDisposable
     {
         _session.Run(connection =>
         {
-            connection.Execute("UPDATE log SET writer_id = $1", _writerId);
+            // Behind a pooler in transaction mode, a statement can reach the schema of another node.
+            connection.Execute("UPDATE log SET writer_id = $1 WHERE log_id = $2", _writerId, _link!.LogId);
             read(connection);
-            Transact(connection, []);
+            // A commit of a dry run would make up for a lost one, and the node would start.
+            if (_transactions < _link.Transactions)
+                _sent = _link.Transactions + LostCommitsGap;
+            else
+                Transact(connection, []);
         });
         _isOpen = true;
     }
@@ -122,7 +131,8 @@ internal sealed class SchemaWriter : IDisposable
         {
             throw Refusal(
                 $"has lost commits: it has {transactions} of {known}. Is this the server that the node last wrote to? Was the database "
-                + $"restored, or an asynchronous standby promoted? {Database.WayOut}");
+                + $"restored, or an asynchronous standby promoted? {Database.WayOut} If no member has kept its "
+                + "commits, restore a backup, or recover by force with --accept-lost-commits.");
         }
 
         return (writerId, transactions);
@@ -161,7 +171,7 @@ internal sealed class SchemaWriter : IDisposable
         // The search path hides a schema that the role may not use.
         if (connection.Holds("count(*) > 0 FROM pg_namespace WHERE nspname = $1 AND current_schema() IS NULL", _database.Schema))
             throw Refusal("can't be used: permission denied. Connect with the role that owns it.");
-        if (_confirmed > 0)
+        if (_confirmed > 0 || _link is { Transactions: > 0 })
         {
             throw Refusal(
                 $"holds no log, but the data directory {_directory.Path} had one in the schema {Sql.Quote(_link!.Schema)}. "
@@ -198,7 +208,11 @@ internal sealed class SchemaWriter : IDisposable
             EntryTable.Delete(batch, group);
         batch.ExecuteNonQuery();
         if (count.Rows != 1)
+        {
+            Check(connection); // the database may have been restored under the open connection
             throw TakenOver();
+        }
+
         EntryTable.Copy(connection, groups);
         _warning = null;
         connection.Execute("COMMIT");
@@ -213,5 +227,5 @@ internal sealed class SchemaWriter : IDisposable
     private StorageFailedException TakenOver() =>
         Refusal("was written by another process. Does a node run on a copy of this data directory? Keep only one of the two.");
 
-    private StorageFailedException Refusal(string what) => new($"The {_database.Name} {what}");
+    private StorageFailedException Refusal(string what) => new($"{_database.PoolerHint}The {_database.Name} {what}");
 }

@@ -65,13 +65,15 @@ internal sealed partial class Session(Database database, Action<NpgsqlConnection
     private bool MayPass(Exception error) => _connection is { State: ConnectionState.Closed or ConnectionState.Broken } || error switch
     {
         PostgresException answer => answer.IsTransient
-            || answer.SqlState is PostgresErrorCodes.QueryCanceled or PostgresErrorCodes.ReadOnlySqlTransaction,
+            || answer.SqlState is PostgresErrorCodes.QueryCanceled or PostgresErrorCodes.ReadOnlySqlTransaction
+            || (answer.SqlState == PostgresErrorCodes.InvalidPassword && database.AwaitsNewPassword),
         _ => error is NpgsqlException or SocketException or TimeoutException,
     };
 
     private NpgsqlConnection Connect()
     {
         _connection = database.Connect();
+        database.LookForPooler(_connection);
         // Statements name their tables without the schema.
         _connection.Execute("SELECT set_config('search_path', $1, false)", Sql.Quote(database.Schema));
         // An idle node must keep its lock. Servers before version 14 lack the setting.

@@ -19,7 +19,7 @@ internal static class LogStores
         DefaultValueFactory = static _ => "auto",
     }.OneOf("auto", "zonetree", "journal", "postgres");
 
-    public static ILogStore Open(DataDirectory directory, string type)
+    public static ILogStore Open(DataDirectory directory, string type, bool acceptsLostCommits = false)
     {
         string? found = LogStoreType.Of(directory);
         if (type != "auto" && found is not null && found != type)
@@ -29,16 +29,17 @@ internal static class LogStores
         return (found ?? type) switch
         {
             "journal" => JournalLogStore.Open(directory.Disk, directory.LogPath, new() { RecordsNewestSegment = found is null }),
-            "postgres" => PostgresLogStore.Open(directory, ReadPostgresOptions()),
+            "postgres" => PostgresLogStore.Open(directory, ReadPostgresOptions(acceptsLostCommits)),
             _ => ZoneTreeLogStore.Open(directory.Disk, directory.LogPath),
         };
     }
 
-    public static ILogStore OpenExisting(DataDirectory directory, string type) => LogStoreType.Of(directory) is not null
-        ? Open(directory, type)
-        : throw new StorageFailedException($"The data directory {directory.Path} holds no log ({directory.LogPath}).");
+    public static ILogStore OpenExisting(DataDirectory directory, string type, bool acceptsLostCommits = false) =>
+        LogStoreType.Of(directory) is not null
+            ? Open(directory, type, acceptsLostCommits)
+            : throw new StorageFailedException($"The data directory {directory.Path} holds no log ({directory.LogPath}).");
 
-    private static PostgresOptions ReadPostgresOptions() => new()
+    private static PostgresOptions ReadPostgresOptions(bool acceptsLostCommits) => new()
     {
         ConnectionString = Environment.GetEnvironmentVariable(ConnectionVariable)
             ?? throw new StorageFailedException($"The log is in PostgreSQL: set {ConnectionVariable}."),
@@ -47,5 +48,6 @@ internal static class LogStores
             ? GlobalOptions.DurationOf(TimeoutVariable, timeout)
             : new PostgresOptions().CommandTimeout,
         ReconnectTimeout = TimeSpan.Zero,
+        AcceptsLostCommits = acceptsLostCommits,
     };
 }

@@ -35,7 +35,8 @@ internal static class DrillCommand
         bool hasPassed = true;
         foreach (SavedRange group in backup.Summary.Groups)
         {
-            using var progress = new Progress(() => $"Applying '{group.Name}': {node.StatusOf(group.Name)?.Applied} of {group.LastIndex}");
+            using var progress = new Progress(
+                () => $"Applying '{group.Name}': {node.StatusOf(group.Name)?.Applied ?? 0} of {group.LastIndex}");
             UInt128? hash = await node.HashAsync(group, call.Cancellation);
             bool isEqual = hash == backup.Groups.First(saved => saved.Name == group.Name).Log!.StateHash;
             table.Add(group.Name, group.LastIndex, $"{hash:x32}", isEqual ? "equal" : "differs");

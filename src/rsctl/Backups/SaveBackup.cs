@@ -20,7 +20,7 @@ internal static class SaveBackup
             .Runs(call => SaveAsync(call, call.Get(Target).FullName, withLog: false));
 
     public static Command WithLog() =>
-        new Command("create", "Saves a snapshot and the log since then, with every write acknowledged before.") { Place, AllowStale }
+        new Command("create", "Saves a snapshot and the whole log, with every write acknowledged before.") { Place, AllowStale }
             .Runs(call => SaveAsync(call, Path.GetFullPath(call.Get(Place)), withLog: true));
 
     private static async Task<int> SaveAsync(Invocation call, string path, bool withLog)

@@ -18,25 +18,32 @@ internal static class ForceNewCluster
         var yes = new Option<bool>("--yes") { Description = "Confirm the recovery. The other members must be lost permanently." };
         var acceptEmpty =
             new Option<bool>("--accept-empty-groups") { Description = "Start groups empty if nothing of them is stored on this node." };
+        var acceptLost =
+            new Option<bool>("--accept-lost-commits") { Description = "Use a PostgreSQL schema that lacks the node's last commits." };
         var command = new Command(
             "force-new-cluster",
             "Makes the node of a data directory the only member of its cluster, in a new epoch. "
             + "Use it only if a majority of the members is lost permanently.")
         {
-            data, store, dryRun, yes, acceptEmpty,
+            data, store, dryRun, yes, acceptEmpty, acceptLost,
         };
-        return command.Runs(
-            call => Run(call, call.Get(data)!.FullName, call.Get(store)!, call.Get(dryRun), call.Get(yes), call.Get(acceptEmpty)));
+        return command.Runs(call => Run(
+            call,
+            call.Get(data)!.FullName,
+            directory => LogStores.OpenExisting(directory, call.Get(store)!, call.Get(acceptLost)),
+            call.Get(dryRun),
+            call.Get(yes),
+            call.Get(acceptEmpty)));
     }
 
-    private static int Run(Invocation call, string path, string storeType, bool dryRun, bool confirmed, bool acceptEmpty)
+    private static int Run(
+        Invocation call, string path, Func<DataDirectory, ILogStore> openStore, bool dryRun, bool confirmed, bool acceptEmpty)
     {
         Printer printer = call.Printer;
         bool begun = false;
         try
         {
-            using ForcedRecovery recovery = ForcedRecovery.Open(
-                LocalDisk.ForThisSystem(), path, directory => LogStores.OpenExisting(directory, storeType), call.Keys);
+            using ForcedRecovery recovery = ForcedRecovery.Open(LocalDisk.ForThisSystem(), path, openStore, call.Keys);
             printer.Print(PlanReport.ToJson(recovery.Plan), to => PlanReport.Write(recovery.Plan, to));
             bool isPossible = recovery.Plan.IsUnfinished || acceptEmpty || !recovery.Plan.Groups.Any(static group => group.IsEmpty);
             if (dryRun && !isPossible)

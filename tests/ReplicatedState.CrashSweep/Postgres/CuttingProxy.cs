@@ -45,6 +45,9 @@ internal sealed class CuttingProxy : IDisposable
     public string ConnectionString => $"Host=127.0.0.1;Port={((IPEndPoint)_listener.LocalEndpoint).Port};"
         + "Username=admin;Database=postgres;SSL Mode=Disable;GSS Encryption Mode=Disable";
 
+    /// <summary>Announces another process id than the server's, as a pooler does.</summary>
+    public bool HidesProcessId { get; init; }
+
     public bool IsArmed => _plan is not null;
 
     /// <summary>Cuts once, at the first request that is chosen.</summary>
@@ -100,6 +103,8 @@ internal sealed class CuttingProxy : IDisposable
             {
                 for (int read; (read = server.Receive(buffer)) > 0;)
                 {
+                    if (HidesProcessId && buffer.AsSpan(0, read).IndexOf("K\0\0\0\f"u8) is >= 0 and var keyData)
+                        buffer[keyData + 5] ^= 0x40;
                     if (!Volatile.Read(ref isCut))
                         near.Write(buffer, 0, read);
                 }

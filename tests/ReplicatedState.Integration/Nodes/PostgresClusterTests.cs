@@ -52,5 +52,12 @@ public sealed class PostgresClusterTests
         Assert.Matches(@"\b600\b", await Rsctl.RunWithAsync([(ConnectionVariable, server.ConnectionString)], dump).SucceedsAsync());
         (string, string) timeout = ("CONSENSUS_STORAGE__POSTGRES_OPTIONS__COMMAND_TIMEOUT", "16m");
         await Rsctl.RunWithAsync([(ConnectionVariable, server.ConnectionString), timeout], dump).FailsAsync(2, "between 1s and 15m");
+
+        server.Execute("UPDATE consensus_n1.log SET transactions = transactions - 10");
+        (string, string)[] variables = [(ConnectionVariable, server.ConnectionString)];
+        string[] recover = ["recover", "force-new-cluster", "--data", nodes.DataOf(0), "--yes"];
+        await Rsctl.RunWithAsync(variables, recover).FailsAsync(1, "--accept-lost-commits");
+        await Rsctl.RunWithAsync(variables, [.. recover, "--accept-lost-commits"]).SucceedsAsync();
+        await Rsctl.RunWithAsync(variables, dump).SucceedsAsync();
     }
 }

@@ -130,6 +130,43 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
     }
 
     [Fact]
+    public void A_dump_that_is_restored_under_an_open_connection_is_named_as_lost_commits()
+    {
+        using PostgresLogStore store = Open();
+        Add(store, "a");
+        InSchema("DELETE FROM entries; DELETE FROM groups; UPDATE log SET transactions = transactions - 1");
+        Refuses("has lost commits", () => Add(store, "b"));
+    }
+
+    [Fact]
+    public void Lost_commits_that_a_recovery_accepts_are_refused_until_it_writes_and_their_server_afterwards()
+    {
+        using (PostgresLogStore node = Open())
+            Add(node, "ab");
+        object? count = InSchema("SELECT transactions FROM log");
+        InSchema("DELETE FROM entries; DELETE FROM groups; UPDATE log SET transactions = transactions - 1");
+
+        OpenForRecovery().Dispose();
+        Refuses("has lost commits", () => Open());
+        using (PostgresLogStore recovery = OpenForRecovery())
+            Add(recovery, "c");
+
+        using (PostgresLogStore node = Open())
+            Assert.Equal("c", Letters(node));
+        InSchema($"UPDATE log SET transactions = {count} + 1000000"); // the former primary of a node that was killed
+        Refuses("has lost commits", () => Open());
+        InSchema("DROP TABLE log, groups, entries");
+        Refuses("holds no log", () => OpenForRecovery());
+
+        PostgresLogStore OpenForRecovery()
+        {
+            Options.AcceptsLostCommits = true;
+            using var undo = new Undo(() => Options.AcceptsLostCommits = false);
+            return Open();
+        }
+    }
+
+    [Fact]
     public void A_failover_during_a_start_may_lose_the_commit_that_a_killed_node_was_waiting_for()
     {
         using (PostgresLogStore earlier = Open())

@@ -22,4 +22,7 @@ public sealed class PostgresOptions
 
     /// <summary>For how long after a failure the store tries again, before the node stops. Zero: never. Default: 30 seconds.</summary>
     public TimeSpan ReconnectTimeout { get; set; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Opens a schema that has lost commits. Only for a forced recovery, which begins a new epoch.</summary>
+    internal bool AcceptsLostCommits { get; set; }
 }
