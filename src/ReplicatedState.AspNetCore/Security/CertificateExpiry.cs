@@ -25,7 +25,11 @@ internal sealed record CertificateExpiry(string Key, string Subject, DateTimeOff
     {
         if (certificates?.Own is { } own)
         {
-            foreach (X509Certificate2 certificate in own.IntermediateCertificates.Prepend(own.TargetCertificate))
+            // A chain ends at a trusted root. Another authority's certificate for that root is for callers elsewhere.
+            string[] roots = [.. certificates.Authorities?.Where(CertificateCheck.IsRoot).Select(static root => root.Subject) ?? []];
+            foreach (X509Certificate2 certificate in own.IntermediateCertificates
+                .TakeWhile(issuer => !roots.Contains(issuer.Subject))
+                .Prepend(own.TargetCertificate))
                 yield return new(OwnFile, certificate.Subject, certificate.NotAfter.ToUniversalTime());
         }
 

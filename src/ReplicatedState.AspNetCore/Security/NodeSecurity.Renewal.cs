@@ -82,7 +82,7 @@ internal sealed partial class NodeSecurity
         120,
         LogLevel.Warning,
         "The changed certificate files can't be used, so the node keeps the certificates from before: {Problem} "
-        + "It keeps trying.")]
+        + "It keeps trying, and takes the certificate or the authorities alone if they pass.")]
     private static partial void LogNotReloaded(ILogger logger, string problem);
 
     [LoggerMessage(144, LogLevel.Warning, "The node's certificate has a flaw. {Problem}")]

@@ -52,6 +52,8 @@ internal sealed partial class NodeSecurity : IPeerSecurity
         // During a roll-out nobody refuses the node yet, so nothing else would show this before the last step.
         if (_options.EnableMtls && RenewalProblemOf(Certificates.Current) is { } flaw)
             LogFlawed(logger, flaw);
+        else if (Certificates.Current.Own is { } own && TrialHandshake.ProblemOf(own) is { } refusal)
+            LogFlawed(logger, $"{_options.CertFile} (security.cert_file) may not work: {refusal}.");
     }
 
     /// <summary>The certificates; null without TLS.</summary>

@@ -100,6 +100,18 @@ internal static class CertificateCheck
         certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().Any(static limit =>
             !limit.EnhancedKeyUsages.OfType<Oid>().Any(static usage => usage.Value == ServerUsage.Value || usage.Value == AnyUsage));
 
+    /// <summary>Whether a certificate is its own issuer.</summary>
+    public static bool IsRoot(X509Certificate2 certificate) => certificate.Subject == certificate.Issuer;
+
+    /// <summary>Why a certificate isn't valid today, as the rest of a sentence; null if it is.</summary>
+    public static string? DateProblemOf(X509Certificate2 certificate)
+    {
+        DateTime now = TimeProvider.System.GetLocalNow().DateTime;
+        return certificate.NotAfter < now ? $"expired on {Day(certificate.NotAfter)}"
+            : certificate.NotBefore > now ? $"is valid only from {Day(certificate.NotBefore)} on"
+            : null;
+    }
+
     private static List<string>? AlternativeNamesOf(X509Certificate2 certificate)
     {
         try
@@ -123,14 +135,6 @@ internal static class CertificateCheck
         FlagsOf(chain) is X509ChainStatusFlags.PartialChain or X509ChainStatusFlags.UntrustedRoot
         && chain.ChainElements.All(static link => DateProblemOf(link.Certificate) is null) // OpenSSL skips the last of a partial chain
         && chain.ChainElements.Any(link => authorities.Any(known => known.RawDataMemory.Span.SequenceEqual(link.Certificate.RawData)));
-
-    private static string? DateProblemOf(X509Certificate2 certificate)
-    {
-        DateTime now = TimeProvider.System.GetLocalNow().DateTime;
-        return certificate.NotAfter < now ? $"expired on {Day(certificate.NotAfter)}"
-            : certificate.NotBefore > now ? $"is valid only from {Day(certificate.NotBefore)} on"
-            : null;
-    }
 
     private static string UsageProblem(bool isServer) => $"may not be used by a {(isServer ? "server" : "client")} (extended key usage)";
 

@@ -10,23 +10,40 @@ namespace ReplicatedState.Client;
 internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Certificate2Collection? Authorities)
 {
     private const string PfxMark = ".pfx";
+    private const string Ed25519 = "1.3.101.112";
+    private const string Ed448 = "1.3.101.113";
+
+    /// <summary>.NET compares only issuer and serial number.</summary>
+    private static readonly EqualityComparer<X509Certificate2> ByContent =
+        EqualityComparer<X509Certificate2>.Create(static (a, b) => a!.RawDataMemory.Span.SequenceEqual(b!.RawDataMemory.Span));
 
     /// <summary>How many certificates in the file of the authorities couldn't be read.</summary>
     public int IgnoredAuthorities { get; private init; }
 
+    private IEnumerable<X509Certificate2> Presented => Own?.IntermediateCertificates.Prepend(Own.TargetCertificate) ?? [];
+
     /// <summary>Reads the files.</summary>
     /// <exception cref="InvalidConfigurationException">A file is missing or unusable; the message names it and the cause.</exception>
-    public static CertificateSet Read(CertificateFiles files)
-    {
-        var own = new CertificateSet(files.CertFile.Length == 0 ? null : ReadOwn(files), Authorities: null);
-        return files.CaFile.Length == 0 ? own : Guard(files.CaFile, "security.ca_file", () => own.WithAuthorities(files.CaFile));
-    }
+    public static CertificateSet Read(CertificateFiles files) => new CertificateSet(null, null).WithAuthorities(files).WithOwn(files);
+
+    /// <summary>Reads the own certificate.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public CertificateSet WithOwn(CertificateFiles files) => files.CertFile.Length == 0 ? this : this with { Own = ReadOwn(files) };
+
+    /// <summary>Reads the authorities.</summary>
+    /// <inheritdoc cref="Read" path="/exception"/>
+    public CertificateSet WithAuthorities(CertificateFiles files) =>
+        files.CaFile.Length == 0 ? this : Guard(files.CaFile, "security.ca_file", () => WithAuthorities(files.CaFile));
+
+    /// <summary>Whether another set presents and trusts the same certificates.</summary>
+    public bool HasCertificatesOf(CertificateSet other) =>
+        Presented.SequenceEqual(other.Presented, ByContent) && (Authorities ?? []).SequenceEqual(other.Authorities ?? [], ByContent);
 
     /// <summary>Adds the ignored authorities to the reason for a refusal. A client has no log in which to warn of them.</summary>
     public string WithIgnored(string problem) =>
         IgnoredAuthorities > 0 ? $"{problem} (damaged blocks in security.ca_file: {IgnoredAuthorities})" : problem;
 
-    private static SslStreamCertificateContext ReadOwn(CertificateFiles files)
+    private SslStreamCertificateContext ReadOwn(CertificateFiles files)
     {
         X509Certificate2Collection chain = [];
         X509Certificate2 own = Guard(
@@ -34,9 +51,12 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
         if (!own.HasPrivateKey)
             throw new InvalidConfigurationException(
                 $"The certificate in {files.CertFile} (security.cert_file) comes without its private key: name that in security.key_file.");
+
+        // Callers that trust only the root need the intermediates. Of two for one key, the first is sent even after it has expired.
+        IEnumerable<X509Certificate2> issuers = chain.Count > 0 ? chain : Authorities?.Where(static a => !CertificateCheck.IsRoot(a)) ?? [];
         try
         {
-            return SslStreamCertificateContext.Create(own, chain, offline: true);
+            return SslStreamCertificateContext.Create(own, [.. issuers.OrderByDescending(static issuer => issuer.NotAfter)], offline: true);
         }
         catch (NotSupportedException e)
         {
@@ -63,6 +83,11 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
         string certificates = PemFile.ReadBlocks(files.CertFile);
         string key = Guard(keyFile, "security.key_file", () => PemFile.ReadBlocks(keyFile));
         chain.ImportFromPem(certificates);
+        if (chain is [{ PublicKey.Oid.Value: Ed25519 or Ed448 }, ..])
+            throw new CryptographicException("its key is for EdDSA, and TLS in .NET needs RSA or ECDSA");
+        if (key.Contains("Proc-Type: 4,ENCRYPTED", StringComparison.Ordinal))
+            throw new InvalidConfigurationException(
+                $"{keyFile} (security.key_file) has OpenSSL's legacy encryption. Convert it with 'openssl pkcs8 -topk8'.");
         bool isEncrypted = key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
         if (isEncrypted && files.KeyPassword.Length == 0)
             throw new CryptographicException("the private key is encrypted: set security.key_password");

@@ -63,6 +63,9 @@ internal class ReloadedFiles<T>
 
     private string Files => string.Join(", ", _paths.Where(static path => path.Length > 0).Distinct());
 
+    /// <summary>Reads changed files. Returns the content to use, and why that isn't all of theirs.</summary>
+    protected virtual (T Content, string? Problem) Reread() => (_read(), null);
+
     private void Check()
     {
         // If every read is slow, callers that waited for each one would be blocked most of the time.
@@ -94,6 +97,15 @@ internal class ReloadedFiles<T>
         _onProblem?.Invoke($"Reading {Files} takes more than {WaitMsMax / 1000} s. Does the file system hang?");
     }
 
+    /// <summary>The next check tries again: files are exchanged one after the other, so they may not match for a moment.</summary>
+    private void Report(string? problem)
+    {
+        bool isNew = problem != _problem;
+        _problem = problem;
+        if (isNew && problem is not null)
+            _onProblem?.Invoke(problem);
+    }
+
     private void Refresh()
     {
         try
@@ -101,19 +113,14 @@ internal class ReloadedFiles<T>
             string[] fingerprints = Array.ConvertAll(_paths, PemFile.FingerprintOf);
             if (fingerprints.SequenceEqual(_fingerprints) && _problem is null)
                 return;
-            _current = _read();
+            (_current, string? problem) = Reread();
             _fingerprints = fingerprints;
-            _problem = null;
+            Report(problem);
         }
         catch (Exception e)
         {
             // Any failure counts: the caller may be a timer, and the platform refuses odd keys with exceptions of many types.
-            // The files are exchanged one after the other, so a certificate and a key may not match for a moment.
-            // The next check tries again.
-            if (_problem == e.Message)
-                return;
-            _problem = e.Message;
-            _onProblem?.Invoke(e.Message);
+            Report(e.Message);
         }
         finally
         {

@@ -175,7 +175,7 @@ public sealed class RenewalTests : IDisposable
         Assert.NotNull(ProblemOf(forger, trustsIntermediates: true));
         Assert.NotNull(ProblemOf(forger, trustsIntermediates: true, alsoPresented: forger));
         Assert.NotNull(ProblemOf(sibling, trustsIntermediates: true, alsoPresented: sibling));
-        intermediate.Expire(_authority);
+        intermediate.Reissue(_authority, daysValid: -1);
         Assert.NotNull(ProblemOf(intermediate, trustsIntermediates: true));
 
         string? ProblemOf(TestAuthority issuer, bool trustsIntermediates, TestAuthority? alsoPresented = null, int daysValid = 90)

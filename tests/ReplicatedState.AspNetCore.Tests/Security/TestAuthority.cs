@@ -35,14 +35,14 @@ internal sealed class TestAuthority : IDisposable
     /// <summary>The authority's own certificate in PEM.</summary>
     public string CaFile => Path.Combine(_directory, "ca.pem");
 
-    /// <summary>Replaces <see cref="CaFile"/> by an expired certificate for the same key.</summary>
-    public void Expire(TestAuthority parent)
+    /// <summary>Replaces <see cref="CaFile"/> by another certificate for the same key.</summary>
+    public void Reissue(TestAuthority parent, int daysValid)
     {
         var request = new CertificateRequest(_certificate.SubjectName, _key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
         DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 expired = request.Create(parent._certificate, now.AddDays(-50), now.AddDays(-1), [2]);
-        File.WriteAllText(CaFile, expired.ExportCertificatePem());
+        using X509Certificate2 issued = request.Create(parent._certificate, now.AddDays(-50), now.AddDays(daysValid), [2]);
+        File.WriteAllText(CaFile, issued.ExportCertificatePem());
     }
 
     /// <summary>Issues a certificate for names and 127.0.0.1; returns the file with certificate and key.</summary>
