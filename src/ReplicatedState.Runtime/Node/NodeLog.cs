@@ -268,7 +268,7 @@ internal sealed partial class NodeLog(ILogger logger)
     [LoggerMessage(
         94,
         LogLevel.Warning,
-        "Member '{Name}' announces {Address}, but this node reaches it only at {Detour}. Clients are sent to the announced address, "
+        "Member '{Name}' announces {Address}, but this node reaches it only at {Detour}. Clients may be sent to the announced address, "
             + "so check that member's own entry in peers, or its advertise_addr. Reason: {Reason}")]
     public partial void MemberDetoured(string name, string address, string detour, string reason);
 

@@ -57,6 +57,26 @@ public sealed class MovedMemberTests
         Assert.Null(observer.Running!.DetourTo(owner.Address));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Callers_are_sent_to_where_the_leader_answers_only_if_it_announces_the_address_of_another_member(bool isAnothers)
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        (TestNode observer, TestNode owner, TestNode wrong) = (cluster.Nodes[0], cluster.Nodes[1], cluster.Nodes[2]);
+        (string real, string announced) = (wrong.Address, isAnothers ? owner.Address : "new:2");
+        wrong.Kill();
+        (wrong.ListensAt, wrong.Options) = (real, wrong.Options with { PeerAddress = announced });
+        wrong.Start();
+        cluster.RunUntil(() => observer.Log.Count($"'{wrong.Name}' announces {announced}") == 1, withinMs: 90_000);
+        Distrust.DivergingCluster.MakeLeader(cluster, wrong);
+
+        TestCall[] calls = [observer.Command(Tally.Add("a", 1)), owner.Command(Tally.Add("a", 1))];
+        cluster.RunUntil(() => calls.All(static call => call.IsComplete));
+
+        Assert.All(calls, call => Assert.Equal(isAnothers ? real : announced, call.LeaderAddress));
+    }
+
     [Fact]
     public void The_outage_of_a_member_does_not_count_towards_the_warning_of_its_address()
     {

@@ -4,6 +4,7 @@ using ReplicatedState.Runtime.Peers;
 using ReplicatedState.Runtime.Requests;
 using ReplicatedState.Runtime.SystemGroup;
 using ReplicatedState.Runtime.Telemetry;
+using ReplicatedState.Runtime.Wire;
 
 namespace ReplicatedState.Runtime.Groups;
 
@@ -161,8 +162,13 @@ internal sealed class Completions(
     private static long ElectionEndsMs(NodeContext node, long nowMs) =>
         nowMs + ((long)ElectionsAwaited * node.Options.Raft.ElectionTimeoutMaxMs);
 
-    /// <summary>A move is recorded later than it is announced.</summary>
-    private string? AddressOf(RaftId member) => peers.Find(member)?.Greeting?.PeerAddress ?? view.MemberOf(member)?.PeerAddress;
+    /// <summary>A move is recorded later than it is announced. An address that two members announce may lead to the wrong one.</summary>
+    private string? AddressOf(RaftId member) => peers.Find(member) is { Greeting: { } greeting } peer
+        ? (peer.IsConnected && peer.Address != greeting.PeerAddress && IsAlsoAnothers(greeting) ? peer.Address : greeting.PeerAddress)
+        : view.MemberOf(member)?.PeerAddress;
+
+    private bool IsAlsoAnothers(Greeting announced) =>
+        view.State.Members.Values.Any(other => other.Name != announced.Name && other.PeerAddress == announced.PeerAddress);
 
     private void Count(NodeRequest request, in NodeReply reply)
     {
