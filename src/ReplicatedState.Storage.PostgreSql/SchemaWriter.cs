@@ -80,6 +80,9 @@ internal sealed class SchemaWriter : IDisposable
         long before = _transactions;
         // A commit whose answer was lost may not have reached a synchronous standby. An empty transaction behind it waits for that.
         _session.Run(connection => Transact(connection, _transactions == before ? groups : []));
+        // This commit has leapt over lost ones. Their server must be refused even if this process is killed.
+        if (before < _link!.Transactions)
+            SaveLink();
     }
 
     /// <summary>Checks a connection for reading. Even a synchronous standby shows a commit only later. Any thread.</summary>

@@ -61,6 +61,8 @@ public sealed class ForcedRecovery : IDisposable
             throw Distrusted("it holds less than its node acknowledged", distrust.LostEntriesPath);
         _markerFile = new RecoveryMarkerFile(directory);
         _begun = _markerFile.Read();
+        if (_begun?.Starts.Any(start => start.Value.Index > Math.Max(store.Load(start.Key).LastIndex, 1) + 1) == true)
+            throw Distrusted("its log has become shorter since an unfinished recovery began", _markerFile.Path);
         ulong last = _begun is null ? store.Load(GroupId.System).LastIndex : _begun.Starts[GroupId.System].Index - 1;
         _cluster = ClusterRecords.At(store, _snapshots, last);
         if (distrust.ReadAll().FirstOrDefault(record => !_cluster.IsRetired(record.Group)) is { } quarantine)
@@ -186,11 +188,12 @@ public sealed class ForcedRecovery : IDisposable
 
     private RecoveryMarker Begin()
     {
+        ulong termGap = (Plan.NewEpoch - Plan.Epoch) * TermGap; // the log may have lost earlier recoveries, each of which had one
         var starts = Plan.Groups.ToDictionary(
             static group => group.Group,
-            static group => new LogPosition(
+            group => new LogPosition(
                 Math.Max(group.Last.Index, FirstIndexOf(group) - 1) + 1,
-                Math.Max(group.Term, Math.Max(group.Last.Term, Founding.Term)) + TermGap));
+                Math.Max(group.Term, Math.Max(group.Last.Term, Founding.Term)) + termGap));
         var marker = new RecoveryMarker(Plan.NewEpoch, starts);
         _markerFile.Write(marker);
         return marker;

@@ -206,6 +206,34 @@ public sealed class ForcedRecoveryTests
         Assert.Equal(2u, survivor.Running!.Status.Identity!.Epoch);
     }
 
+    [Fact]
+    public void A_log_that_has_lost_a_recovery_repeats_none_of_its_terms()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode survivor = LeaveOne(cluster, cluster.Nodes[2]);
+        KeptLogStore before = survivor.Store.Copy();
+        Recover(survivor);
+        ulong first = survivor.Store.Load(GroupId.System).HardState.Term;
+        survivor.Restore(before);
+
+        Assert.Equal(2u, Recover(survivor).NewEpoch);
+
+        Assert.Equal(first + ForcedRecovery.TermGap, survivor.Store.Load(GroupId.System).HardState.Term);
+    }
+
+    [Fact]
+    public void An_unfinished_recovery_is_refused_if_the_log_has_become_shorter()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode survivor = LeaveOne(cluster, cluster.Nodes[2]);
+        var starts = survivor.Store.Groups.ToDictionary(
+            static group => group, group => new LogPosition(survivor.Store.Load(group).LastIndex + (group.Value * 2) + 1, 9));
+        using (var directory = DataDirectory.Open(survivor.Disk, "/data"))
+            new RecoveryMarkerFile(directory).Write(new RecoveryMarker(1, starts));
+
+        Assert.Contains("has become shorter", Assert.Throws<StorageFailedException>(() => Recover(survivor)).Message);
+    }
+
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 0)]

@@ -5,6 +5,7 @@ using ReplicatedState.Consensus;
 using ReplicatedState.CrashSweep.Postgres;
 using ReplicatedState.CrashSweep.Workload;
 using ReplicatedState.Storage.PostgreSql;
+using ReplicatedState.Testing;
 
 namespace ReplicatedState.Storage.Tests.Postgres;
 
@@ -148,13 +149,17 @@ public sealed class PostgresOutageTests(PostgresServer server) : PostgresTest(se
 
         OpenForRecovery().Dispose();
         Refuses("has lost commits", () => Open());
+        SimulatedDisk killed;
         using (PostgresLogStore recovery = OpenForRecovery())
+        {
             Add(recovery, "c");
+            killed = Disk.Copy(2);
+        }
 
         using (PostgresLogStore node = Open())
             Assert.Equal("c", Letters(node));
         InSchema($"UPDATE log SET transactions = {count} + 1000000"); // the former primary of a node that was killed
-        Refuses("has lost commits", () => Open());
+        Refuses("has lost commits", () => Open(killed));
         InSchema("DROP TABLE log, groups, entries");
         Refuses("holds no log", () => OpenForRecovery());
 
