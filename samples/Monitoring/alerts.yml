@@ -91,7 +91,7 @@ groups:
           runbook: docs/runbook.md#replicatedstatediskfull
 
       - alert: ReplicatedStateHeapNearlyFull
-        # A collection during a snapshot counts the copies of the state. The node collects again within five minutes.
+        # A collection during a snapshot counts the copies of the state. Unless that could block, the node collects again soon.
         expr: replicatedstate_heap_live_bytes > 0.6 * replicatedstate_heap_limit_bytes
         for: 15m
         labels: { severity: warning }

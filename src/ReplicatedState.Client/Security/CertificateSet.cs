@@ -52,17 +52,22 @@ internal sealed record CertificateSet(SslStreamCertificateContext? Own, X509Cert
             throw new InvalidConfigurationException(
                 $"The certificate in {files.CertFile} (security.cert_file) comes without its private key: name that in security.key_file.");
 
-        // Callers that trust only the root need the intermediates. Of two for one key, the first is sent even after it has expired.
+        // Callers that trust only the root need the intermediates.
         IEnumerable<X509Certificate2> issuers = chain.Count > 0 ? chain : Authorities?.Where(static a => !CertificateCheck.IsRoot(a)) ?? [];
         try
         {
-            return SslStreamCertificateContext.Create(own, [.. issuers.OrderByDescending(static issuer => issuer.NotAfter)], offline: true);
+            return SslStreamCertificateContext.Create(own, [.. RenewedFirst(issuers)], offline: true);
         }
         catch (NotSupportedException e)
         {
             throw new InvalidConfigurationException($"{files.CertFile} (security.cert_file) can't be used: TLS needs RSA or ECDSA.", e);
         }
     }
+
+    /// <summary>The chain is chosen once, from the first issuers that fit. The order of different paths is the file's decision.</summary>
+    private static IEnumerable<X509Certificate2> RenewedFirst(IEnumerable<X509Certificate2> issuers) => issuers
+        .GroupBy(static issuer => (issuer.Subject, issuer.Issuer))
+        .SelectMany(static same => same.OrderByDescending(static one => (CertificateCheck.DateProblemOf(one) is null, one.NotAfter)));
 
     private static bool IsPfx(string path) =>
         path.EndsWith(PfxMark, StringComparison.OrdinalIgnoreCase) || path.EndsWith(".p12", StringComparison.OrdinalIgnoreCase);

@@ -21,7 +21,9 @@ internal sealed class CertificateStore(
         CertificateSet both = TryRead(trusting, set => set.WithOwn(files));
         if ((problem ??= ProblemOf(both, former)) is null)
             return (both, null);
-        CertificateSet[] halves = [trusting, former with { Own = both.Own }];
+
+        // If each half passes alone, the authorities are more likely wrong: peers may have their next certificates already.
+        CertificateSet[] halves = [TryRead(former, set => set.WithOwn(files)), trusting];
         return (Array.Find(halves, half => !half.HasCertificatesOf(former) && ProblemOf(half, former) is null) ?? former, problem);
 
         CertificateSet TryRead(CertificateSet before, Func<CertificateSet, CertificateSet> read)

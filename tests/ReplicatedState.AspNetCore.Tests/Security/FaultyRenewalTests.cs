@@ -71,6 +71,19 @@ public sealed class FaultyRenewalTests : IDisposable
         Assert.Equal(("CN=second", "CN=Other"), (SubjectOf(next), Assert.Single(next.Authorities!).Subject));
     }
 
+    [Fact]
+    public void An_authority_stays_trusted_if_it_is_removed_just_as_its_certificate_arrives()
+    {
+        CertificateStore store = Store(AsNode);
+        File.Copy(_other.Issue("own.pem", ["second"]), _files.CertFile, overwrite: true);
+        Trust(_root);
+
+        CertificateSet next = Later(store);
+
+        Assert.Equal(("CN=second", 2), (SubjectOf(next), next.Authorities!.Count));
+        Assert.Same(next, Later(store));
+    }
+
     [Theory]
     [InlineData(90, "CN=first")]
     [InlineData(-2, "CN=second")]
@@ -116,21 +129,29 @@ public sealed class FaultyRenewalTests : IDisposable
         string whole = File.ReadAllText(intermediate.Issue("own.pem", ["leaf"]));
         File.WriteAllText(_files.CertFile, whole.Replace(File.ReadAllText(intermediate.CaFile), "", StringComparison.Ordinal));
         Trust(_other, _root, intermediate);
+        CertificateStore store = Store(AsNode);
+        CertificateSet first = store.Current;
+        Trust(_other);
 
-        Assert.Equal("CN=Intermediate", Assert.Single(CertificateSet.Read(_files).Own!.IntermediateCertificates).Subject);
+        Assert.Equal("CN=Intermediate", Assert.Single(first.Own!.IntermediateCertificates).Subject);
+        Assert.Same(first, Later(store)); // refused authorities don't take it away
     }
 
-    [Fact]
-    public void Of_two_certificates_of_an_intermediate_the_one_that_lasts_longer_is_sent()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Of_two_certificates_of_an_intermediate_the_one_that_lasts_longer_is_sent_if_their_issuer_is_the_same(bool isSame)
     {
         using var intermediate = new TestAuthority("Intermediate", _root);
         string whole = File.ReadAllText(intermediate.Issue("own.pem", ["leaf"]));
         string renewed = File.ReadAllText(intermediate.CaFile);
-        intermediate.Reissue(_root, daysValid: 1);
+        intermediate.Reissue(isSame ? _root : _other, daysValid: 1);
         string former = File.ReadAllText(intermediate.CaFile);
         File.WriteAllText(_files.CertFile, whole.Replace(renewed, $"{former}\n{renewed}", StringComparison.Ordinal));
 
-        Assert.Equal(renewed, Assert.Single(CertificateSet.Read(_files).Own!.IntermediateCertificates).ExportCertificatePem());
+        X509Certificate2 sent = Assert.Single(CertificateSet.Read(_files).Own!.IntermediateCertificates);
+
+        Assert.Equal(isSame ? renewed : former, sent.ExportCertificatePem());
     }
 
     [Fact]
