@@ -117,7 +117,9 @@ public sealed class ReplicatedStateClientOptions
 
     /// <summary>How long a connection is used.</summary>
     internal TimeSpan ConnectionMaxAge =>
-        Security.UsesTls || Tls is not null || ConnectsByTls ? Security.ConnectionMaxAge : Timeout.InfiniteTimeSpan;
+        Security.UsesTls || Tls is not null || ConnectsByTls || Security.TokenProvider is not null
+            ? Security.ConnectionMaxAge
+            : Timeout.InfiniteTimeSpan;
 
     internal ConnectionSettings Connections => new()
     {

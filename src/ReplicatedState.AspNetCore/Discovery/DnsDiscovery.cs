@@ -83,7 +83,10 @@ internal sealed class DnsDiscovery(DiscoverySection options, int port) : INodeDi
         {
             // Its own message contains the query's id, so each retry would be logged as a new failure.
             string servers = string.Join(", ", _client!.NameServers);
-            throw new IOException($"no name server answers for {name} ({failure.Code}); asked: {servers} (discovery.endpoints)", failure);
+            throw new IOException(
+                $"no name server answers for {name} ({failure.Code}); asked: {servers} (discovery.endpoints), "
+                + "each for a fifth of discovery.timeout",
+                failure);
         }
     }
 

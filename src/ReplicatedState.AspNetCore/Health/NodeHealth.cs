@@ -14,6 +14,7 @@ internal sealed class NodeHealth(
     NodeConfiguration configuration,
     IEnumerable<MachineRegistration> machines,
     NodeSecurity security,
+    CallerAuthentication callers,
     IClock clock,
     IHostApplicationLifetime lifetime)
 {
@@ -78,11 +79,15 @@ internal sealed class NodeHealth(
     /// <summary>Open connections outlive a certificate, so nothing else shows its expiry until one of them ends.</summary>
     public string? CertificateWarning() => security.ExpiryWarning(DateTimeOffset.FromUnixTimeMilliseconds(clock.WallMs));
 
+    /// <inheritdoc cref="TokenValidator.Warning"/>
+    public string? TokenWarning() => callers.Tokens?.Warning;
+
     private string? WarningOf(NodeStatus status) => status.Groups
         .Where(static group => group.HaltReason is null || group.BinaryVersion == 0)
         .Select(static group => group.HaltReason ?? group.SnapshotTrouble?.Sentence ?? group.EncodingDifference)
         .Append(status.Groups.Select(group => GroupSelection.WhyNothingCommits(status, group)).OfType<string>().FirstOrDefault())
         .Append(CertificateWarning())
+        .Append(TokenWarning())
         .OfType<string>().ToArray() is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
 
     private string? GroupFailure(GroupStatus group, NodeStatus status)

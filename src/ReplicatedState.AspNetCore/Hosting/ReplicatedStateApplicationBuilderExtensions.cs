@@ -112,6 +112,8 @@ public static class ReplicatedStateApplicationBuilderExtensions
         services.AddSingleton<OpenAccess>();
         services.AddSingleton<AccessControl>();
         services.AddSingleton<PeerPortGuard>();
+        services.AddHostedService(static provider =>
+            new TokenKeyRefresh(provider.GetRequiredService<CallerAuthentication>(), TimeProvider.System));
         services.AddHostedService(static provider => new CertificateWatch(
             provider.GetRequiredService<NodeSecurity>(), TimeProvider.System, provider.GetRequiredService<ILogger<CertificateWatch>>()));
     }

@@ -8,11 +8,14 @@ namespace ReplicatedState.AspNetCore.Security;
 /// <summary>Decides whether a request over HTTP may be answered, and records requests that change the cluster.</summary>
 internal sealed class AccessControl(CallerAuthentication callers, OpenAccess open, AuditLog audit)
 {
-    /// <summary>Runs a route if the caller may use it; otherwise refuses the request with 401 or 403.</summary>
+    /// <summary>Runs a route if the caller may use it; otherwise answers 401 or 403, or 503 for lack of keys.</summary>
     public async Task AnswerAsync(HttpContext context, AccessRole role, bool changesCluster, RequestDelegate next)
     {
-        (Caller? caller, string problem) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
-        ConsensusException? refusal = callers.IsRequired ? RefusalOf(caller, problem, role) : null;
+        Recognition recognition = await callers.AuthenticateAsync(context).ConfigureAwait(false);
+        (Caller? caller, string problem) = recognition;
+        ConsensusException? refusal = recognition.IsUndecided ? new ClusterUnreachableException(problem)
+            : callers.IsRequired ? RefusalOf(caller, problem, role)
+            : null;
         if (changesCluster)
             refusal ??= RefusalOfChange(context);
         else if (!IsAuthenticated(context))

@@ -19,10 +19,11 @@ internal sealed class CallerAuthentication(
     private const string KeyHeader = "X-API-Key";
     private const string Bearer = "Bearer ";
     private const string Admin = "admin";
-    private readonly TokenValidator? _tokens =
-        configuration.Options.AdminApi.AcceptsTokens ? new TokenValidator(configuration.Options.AdminApi, logger) : null;
-
     private KnownKeys? _keys;
+
+    /// <summary>Null if no tokens are accepted.</summary>
+    public TokenValidator? Tokens { get; } =
+        configuration.Options.AdminApi.AcceptsTokens ? new TokenValidator(configuration.Options.AdminApi, logger) : null;
 
     /// <summary>Whether callers must identify themselves.</summary>
     public bool IsRequired => configuration.Options.AdminApi.EnableAuth;
@@ -31,17 +32,17 @@ internal sealed class CallerAuthentication(
     public AdminApiSection Section => live.Current.AdminApi;
 
     /// <summary>Returns the caller of a request, or why there is none.</summary>
-    public async ValueTask<(Caller? Caller, string Problem)> AuthenticateAsync(HttpContext context)
+    public async ValueTask<Recognition> AuthenticateAsync(HttpContext context)
     {
         ConnectionIdentity? connection = context.Features.Get<ConnectionIdentity>();
         string? proof = context.Request.Headers[NodeToken.Header];
         if (security.NodeOf(connection, proof) is { } name && await IsMemberAsync(name, context.RequestAborted).ConfigureAwait(false))
-            return (new Caller(name, AccessRole.Admin, IsMember: true), "");
+            return new(new Caller(name, AccessRole.Admin, IsMember: true));
         if (!IsRequired)
-            return (ByCertificate(connection) is { } named ? named with { Role = AccessRole.Admin } : Caller.Anonymous, "");
+            return new(ByCertificate(connection) is { } named ? named with { Role = AccessRole.Admin } : Caller.Anonymous);
         if (CredentialOf(context.Request, out string problem) is { } credential)
         {
-            (Caller? Caller, string) known = await ByCredentialAsync(credential).ConfigureAwait(false);
+            Recognition known = await ByCredentialAsync(credential).ConfigureAwait(false);
             // The token may be meant for a gateway or for the application.
             return known.Caller is null && context.Request.Headers[KeyHeader] is [{ } key] && key.Trim() != credential
                 ? await ByCredentialAsync(key.Trim()).ConfigureAwait(false)
@@ -53,7 +54,7 @@ internal sealed class CallerAuthentication(
         else if (proof is not null)
             problem = $"Node '{security.NodeName}' doesn't recognise the node that passed the call on: it must be a member, "
                 + "with the same security.cluster_token or admin_api.api_key.";
-        return (ByCertificate(connection) ?? ByApplication(context.User), problem);
+        return new(ByCertificate(connection) ?? ByApplication(context.User), problem);
     }
 
     /// <summary>Calls <paramref name="revoke"/> when a caller's role or key changes. A stream is authenticated only once.</summary>
@@ -109,7 +110,7 @@ internal sealed class CallerAuthentication(
         return null;
     }
 
-    private async ValueTask<(Caller? Caller, string Problem)> ByCredentialAsync(string credential)
+    private async ValueTask<Recognition> ByCredentialAsync(string credential)
     {
         byte[] hash = HashOf(credential);
         Caller? found = null;
@@ -121,13 +122,15 @@ internal sealed class CallerAuthentication(
         }
 
         if (found is not null)
-            return (found, "");
-        if (_tokens is null)
-            return (null, "This node doesn't know the API key.");
-        (string? subject, AccessRole role, string problem) = await _tokens.ValidateAsync(credential, hash).ConfigureAwait(false);
+            return new(found);
+        if (Tokens is null)
+            return new(null, "This node doesn't know the API key.");
+        if (await Tokens.WhyUndecidedAsync(credential).ConfigureAwait(false) is { } noKeys)
+            return new(null, noKeys) { IsUndecided = true };
+        (string? subject, AccessRole role, string problem) = await Tokens.ValidateAsync(credential, hash).ConfigureAwait(false);
         if (subject is null)
-            return (null, problem);
-        return (new Caller(subject, Highest(role, UserNamed(subject))), "");
+            return new(null, problem);
+        return new(new Caller(subject, Highest(role, UserNamed(subject))));
     }
 
     private Caller? ByCertificate(ConnectionIdentity? connection)

@@ -30,7 +30,12 @@ internal sealed partial class PeerPortGuard(
     {
         if (await CheckAsync(context).ConfigureAwait(false) is { } refusal)
         {
-            string error = refusal.StatusCode == StatusCode.PermissionDenied ? "CONSENSUS_ACCESS_DENIED" : "CONSENSUS_UNAUTHENTICATED";
+            string error = refusal.StatusCode switch
+            {
+                StatusCode.PermissionDenied => "CONSENSUS_ACCESS_DENIED",
+                StatusCode.Unavailable => "CONSENSUS_UNREACHABLE",
+                _ => "CONSENSUS_UNAUTHENTICATED",
+            };
             RefusalStatus.Answer(context.Response, new RpcException(refusal, new Metadata { { RefusalStatus.ErrorTrailer, error } }));
             return;
         }
@@ -99,9 +104,9 @@ internal sealed partial class PeerPortGuard(
     {
         if (callers.IsRequired)
             context.Features.Set(callers.Section);
-        (Caller? caller, string problem) = await callers.AuthenticateAsync(context).ConfigureAwait(false);
-        if (caller is null)
-            return new GrpcStatus(StatusCode.Unauthenticated, problem);
+        Recognition recognition = await callers.AuthenticateAsync(context).ConfigureAwait(false);
+        if (recognition.Caller is not { } caller)
+            return new GrpcStatus(recognition.IsUndecided ? StatusCode.Unavailable : StatusCode.Unauthenticated, recognition.Problem);
         if (caller.Role == AccessRole.None)
             return new GrpcStatus(StatusCode.PermissionDenied, $"'{caller.Name}' has no role: name it in admin_api.users.");
         if (ReferenceEquals(caller, Caller.Anonymous))

@@ -10,12 +10,16 @@ internal sealed class TokenIssuer
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
     private static readonly HttpClient Http =
         new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(1) }) { Timeout = FetchTimeout };
 
     private readonly Lock _gate = new();
     private Task? _refresh;
     private long _refreshedAt;
+    private Task<(BaseConfiguration?, string)>? _firstFetch;
+    private long _firstFetchAt;
+    private volatile bool _hasDocument;
 
     public TokenIssuer(string authority)
     {
@@ -34,18 +38,21 @@ internal sealed class TokenIssuer
 
     public BaseConfigurationManager Documents { get; }
 
+    /// <summary>Whether the issuer has answered once. The library keeps the last document.</summary>
+    public bool HasDocument => _hasDocument;
+
     /// <summary>Returns the document, or why there is none. The library would hide that, and validate tokens without keys.</summary>
-    public async ValueTask<(BaseConfiguration? Document, string Problem)> FetchAsync()
+    public ValueTask<(BaseConfiguration? Document, string Problem)> FetchAsync()
     {
-        using var timeout = new CancellationTokenSource(FetchTimeout, TimeProvider.System);
-        try
+        if (_hasDocument)
+            return AskLibraryAsync();
+
+        // Without a document, the library would send a request for each refused caller.
+        lock (_gate)
         {
-            // The library cancels only the wait for another caller's fetch.
-            return (await Documents.GetBaseConfigurationAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false), "");
-        }
-        catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)
-        {
-            return (null, timeout.IsCancellationRequested ? "It didn't answer in time." : e.GetBaseException().Message);
+            if (_firstFetch is null || (_firstFetch.IsCompleted && TimeProvider.System.GetElapsedTime(_firstFetchAt) >= RetryPause))
+                (_firstFetchAt, _firstFetch) = (TimeProvider.System.GetTimestamp(), AskLibraryAsync().AsTask());
+            return new(_firstFetch);
         }
     }
 
@@ -59,6 +66,23 @@ internal sealed class TokenIssuer
             if (_refresh is null || TimeProvider.System.GetElapsedTime(_refreshedAt) > Documents.RefreshInterval)
                 (_refreshedAt, _refresh) = (TimeProvider.System.GetTimestamp(), PollAsync(before));
             return _refresh;
+        }
+    }
+
+    private async ValueTask<(BaseConfiguration?, string)> AskLibraryAsync()
+    {
+        using var timeout = new CancellationTokenSource(FetchTimeout, TimeProvider.System);
+        try
+        {
+            // The library cancels only the wait for another caller's fetch.
+            BaseConfiguration document =
+                await Documents.GetBaseConfigurationAsync(timeout.Token).WaitAsync(timeout.Token).ConfigureAwait(false);
+            _hasDocument = true;
+            return (document, "");
+        }
+        catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)
+        {
+            return (null, timeout.IsCancellationRequested ? "It didn't answer in time." : e.GetBaseException().Message);
         }
     }
 

@@ -41,22 +41,35 @@ internal sealed partial class TokenValidator
         _parameters.IssuerSigningKeyResolver = (_, _, _, _) => _fileKeys.Current;
     }
 
+    /// <summary>Whether the keys come from an issuer.</summary>
+    public bool HasIssuer => _issuer is not null;
+
+    /// <summary>Why the node has no keys of the issuer; null if it has, or before the first failure.</summary>
+    public string? Warning => _issuer is { HasDocument: false } && _issuerProblem is { } problem ? NoKeys(problem) : null;
+
+    /// <summary>Returns the issuer's document, and has it read again if that is due; null if there is none yet.</summary>
+    public async ValueTask<BaseConfiguration?> ReadKeysAsync()
+    {
+        (BaseConfiguration? document, string problem) = await _issuer!.FetchAsync().ConfigureAwait(false);
+        if (document is null && Interlocked.Exchange(ref _issuerProblem, problem) != problem)
+            LogNoKeys(_logger, problem);
+        return document;
+    }
+
+    /// <summary>Why this node can't judge a token at all; null if it can.</summary>
+    public async ValueTask<string?> WhyUndecidedAsync(string token) =>
+        _issuer is { HasDocument: false } && _handler.CanReadToken(token) && await ReadKeysAsync().ConfigureAwait(false) is null
+            ? NoKeys(_issuerProblem)
+            : null;
+
     /// <summary>Returns the subject and role of a token, or why it isn't accepted.</summary>
     /// <param name="token">The token.</param>
     /// <param name="hash">Its SHA-256.</param>
     public async ValueTask<(string? Subject, AccessRole Role, string Problem)> ValidateAsync(string token, byte[] hash)
     {
         BaseConfiguration? document = null;
-        if (_issuer is not null && _handler.CanReadToken(token))
-        {
-            (document, string problem) = await _issuer.FetchAsync().ConfigureAwait(false);
-            if (document is null)
-            {
-                if (Interlocked.Exchange(ref _issuerProblem, problem) != problem)
-                    LogNoKeys(_logger, problem);
-                return (null, AccessRole.None, $"This node can't read the keys for tokens from admin_api.jwt_authority: {problem}");
-            }
-        }
+        if (_issuer is not null && _handler.CanReadToken(token) && (document = await ReadKeysAsync().ConfigureAwait(false)) is null)
+            return (null, AccessRole.None, NoKeys(_issuerProblem));
 
         // Taken before the check, so that a token is checked again if the keys change meanwhile.
         object? keys = (object?)document ?? _fileKeys?.Current;
@@ -109,6 +122,8 @@ internal sealed partial class TokenValidator
 
         return path.Length == 0 ? value : null;
     }
+
+    private static string NoKeys(string? cause) => $"This node can't read the keys for tokens from admin_api.jwt_authority: {cause}";
 
     private static string Explain(Exception error) => error switch
     {

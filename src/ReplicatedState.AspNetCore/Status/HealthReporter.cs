@@ -74,7 +74,8 @@ internal sealed class HealthReporter(ReplicatedNode node, HealthMonitor health, 
             .FirstOrDefault(static trouble => trouble is not null);
 
     private string? TransportTroubleOf(NodeStatus status) =>
-        $"{DisconnectedOf(status)} {findings.CertificateWarning()}".Trim() is { Length: > 0 } sentences ? sentences : null;
+        new[] { DisconnectedOf(status), findings.CertificateWarning(), findings.TokenWarning() }.OfType<string>().ToArray()
+            is { Length: > 0 } sentences ? string.Join(' ', sentences) : null;
 
     private static string? DisconnectedOf(NodeStatus status) =>
         NodeHealth.Disconnected(status) is { Length: > 0 } missing ? $"Not connected: {string.Join(", ", missing)}." : null;

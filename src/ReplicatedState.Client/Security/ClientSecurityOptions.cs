@@ -37,8 +37,8 @@ public sealed class ClientSecurityOptions
     public bool SkipVerify { get; set; }
 
     /// <summary>
-    /// How long a TLS connection is used (<c>security.connection_max_age</c>), so that renewed certificates come into use. Calls under way
-    /// end on the old connection, so none is lost. At least 1 s; the default is 24 h.
+    /// How long a connection with TLS or a <see cref="TokenProvider"/> is used (<c>security.connection_max_age</c>), so that renewed
+    /// certificates and tokens come into use. Calls under way end on the old connection, so none is lost. At least 1 s; default: 24 h.
     /// </summary>
     public TimeSpan ConnectionMaxAge { get; set; } = TimeSpan.FromHours(24);
 

@@ -3,14 +3,10 @@ using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
-using Microsoft.IdentityModel.JsonWebTokens;
-using Microsoft.IdentityModel.Tokens;
 using ReplicatedState.Client;
 using ReplicatedState.Client.Connections;
+using static ReplicatedState.AspNetCore.Tests.Security.TestTokens;
 
 namespace ReplicatedState.AspNetCore.Tests.Security;
 
@@ -194,9 +190,15 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
             (consensus.AdminApi.JwtAuthority, consensus.AdminApi.JwtAudience) = (authority, "ledger");
         });
 
-        Assert.Contains("can't read the keys for tokens", (await ReadAsync(key)).Body, StringComparison.Ordinal);
+        (HttpStatusCode status, string body) = await ReadAsync(key);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, status);
+        Assert.Contains("can't read the keys for tokens", body, StringComparison.Ordinal);
         await using (WebApplication issuer = await IssuerAsync(authority, key))
-            Assert.Equal(HttpStatusCode.OK, (await ReadAsync(key)).Status);
+        {
+            await Integration.Eventually.HoldsAsync(
+                "the keys", async () => (await ReadAsync(key)).Status == HttpStatusCode.OK, static () => "");
+        }
+
         await using (WebApplication issuer = await IssuerAsync(authority, next))
             Assert.Equal(HttpStatusCode.OK, (await ReadAsync(next)).Status);
         Assert.Equal(HttpStatusCode.Unauthorized, (await ReadAsync(key)).Status);
@@ -259,42 +261,6 @@ public abstract class AccessTests(string transport) : SecureClusterTest(transpor
             formsCluster: false);
         await cluster.WarnedAsync("set security.cluster_token to the same value on all nodes");
         Assert.All((int[])[0, 1], node => Assert.DoesNotContain(cluster.StatusOf(node).Groups, static group => !group.Leader.IsNone));
-    }
-
-    private static string Token(RSA key, string issuer, string audience, object? role, string claim = "role")
-    {
-        var claims = new Dictionary<string, object> { ["sub"] = "ada" };
-        if (role is not null)
-            claims[claim] = role;
-        return new JsonWebTokenHandler().CreateToken(new SecurityTokenDescriptor
-        {
-            Issuer = issuer,
-            Audience = audience,
-            Expires = DateTime.UtcNow.AddMinutes(5),
-            Claims = claims,
-            SigningCredentials = new SigningCredentials(new RsaSecurityKey(key) { KeyId = IdOf(key) }, SecurityAlgorithms.RsaSha256),
-        });
-    }
-
-    private static string IdOf(RSA key) => Convert.ToHexString(SHA256.HashData(key.ExportRSAPublicKey()))[..8];
-
-    private static async Task<WebApplication> IssuerAsync(string address, RSA key)
-    {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls(address);
-        WebApplication issuer = builder.Build();
-        RSAParameters known = key.ExportParameters(includePrivateParameters: false);
-        issuer.MapGet("/.well-known/openid-configuration", () => Results.Text(
-            $$"""{ "issuer": "{{address}}", "jwks_uri": "{{address}}/keys" }""", "application/json"));
-        issuer.MapGet("/keys", () => Results.Text(
-            $$"""
-            { "keys": [{ "kty": "RSA", "kid": "{{IdOf(key)}}",
-              "n": "{{Base64UrlEncoder.Encode(known.Modulus)}}", "e": "{{Base64UrlEncoder.Encode(known.Exponent)}}" }] }
-            """,
-            "application/json"));
-        await issuer.StartAsync();
-        return issuer;
     }
 
     private static void Protect(string name, ConsensusOptions consensus)
