@@ -160,7 +160,8 @@ public sealed class ForcedRecovery : IDisposable
                 + "Recover another node's directory, or accept that (--accept-empty-groups).");
         RecoveryMarker marker = _begun ?? Begin();
         // If the identity has the new epoch, all logs were extended before the crash, and a node may have appended to them since.
-        if (_identity.Epoch < marker.Epoch)
+        // But a database can have lost that commit.
+        if (_identity.Epoch < marker.Epoch || marker.Starts.Any(start => _store.Load(start.Key).LastIndex < start.Value.Index))
         {
             foreach (GroupRecovery group in Plan.Groups)
                 Extend(group.Group, marker);

@@ -222,6 +222,25 @@ public sealed class ForcedRecoveryTests
     }
 
     [Fact]
+    public void An_unfinished_recovery_whose_entries_are_lost_writes_them_again()
+    {
+        TestCluster cluster = TestCluster.Formed(3);
+        TestNode survivor = LeaveOne(cluster, cluster.Nodes[2]);
+        var starts = survivor.Store.Groups.ToDictionary(
+            static group => group, group => new LogPosition(survivor.Store.Load(group).LastIndex + 1, ForcedRecovery.TermGap));
+        using (var directory = DataDirectory.Open(survivor.Disk, "/data"))
+        {
+            new RecoveryMarkerFile(directory).Write(new RecoveryMarker(1, starts));
+            directory.WriteIdentity(directory.ReadIdentity()! with { Epoch = 1 });
+        }
+
+        Recover(survivor);
+
+        survivor.Start();
+        cluster.RunUntil(() => survivor.Leads());
+    }
+
+    [Fact]
     public void An_unfinished_recovery_is_refused_if_the_log_has_become_shorter()
     {
         TestCluster cluster = TestCluster.Formed(3);
