@@ -44,9 +44,10 @@ internal sealed class CallerAuthentication(
         {
             Recognition known = await ByCredentialAsync(credential).ConfigureAwait(false);
             // The token may be meant for a gateway or for the application.
-            return known.Caller is null && context.Request.Headers[KeyHeader] is [{ } key] && key.Trim() != credential
-                ? await ByCredentialAsync(key.Trim()).ConfigureAwait(false)
-                : known;
+            if (known.Caller is not null || context.Request.Headers[KeyHeader] is not [{ } key] || key.Trim() == credential)
+                return known;
+            Recognition byKey = await ByCredentialAsync(key.Trim()).ConfigureAwait(false);
+            return known.IsUndecided && byKey.Caller is null ? known : byKey;
         }
 
         if (connection is { Names.Count: > 0, Problem: { } flaw })

@@ -7,18 +7,18 @@ namespace ReplicatedState.AspNetCore.Security;
 /// <summary>The name and keys of the issuer of tokens, from its OpenID document. Safe for concurrent use.</summary>
 internal sealed class TokenIssuer
 {
+    public const string TooLate = "It didn't answer in time.";
     private static readonly TimeSpan FetchTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RefreshTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
-    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
     private static readonly HttpClient Http =
         new(new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(1) }) { Timeout = FetchTimeout };
 
     private readonly Lock _gate = new();
+    private readonly IssuerReader _reader = new();
     private Task? _refresh;
     private long _refreshedAt;
-    private Task<(BaseConfiguration?, string)>? _firstFetch;
-    private long _firstFetchAt;
+    private Task _retry = Task.CompletedTask;
     private volatile bool _hasDocument;
 
     public TokenIssuer(string authority)
@@ -26,7 +26,7 @@ internal sealed class TokenIssuer
         string address = $"{authority.TrimEnd('/')}/.well-known/openid-configuration";
         Documents = new ConfigurationManager<OpenIdConnectConfiguration>(
             address,
-            new OpenIdConnectConfigurationRetriever(),
+            _reader,
             new HttpDocumentRetriever(Http) { RequireHttps = !new Uri(address).IsLoopback })
         {
             // By default, a key that the issuer has withdrawn stays valid for up to 13 hours.
@@ -41,19 +41,23 @@ internal sealed class TokenIssuer
     /// <summary>Whether the issuer has answered once. The library keeps the last document.</summary>
     public bool HasDocument => _hasDocument;
 
+    /// <inheritdoc cref="IssuerReader.Problem"/>
+    public string? Problem => _reader.Problem;
+
     /// <summary>Returns the document, or why there is none. The library would hide that, and validate tokens without keys.</summary>
     public ValueTask<(BaseConfiguration? Document, string Problem)> FetchAsync()
     {
-        if (_hasDocument)
+        if (_hasDocument || Problem is not { } problem)
             return AskLibraryAsync();
 
-        // Without a document, the library would send a request for each refused caller.
+        // After a failure no caller waits, because the issuer may hang, and another node may have keys.
         lock (_gate)
         {
-            if (_firstFetch is null || (_firstFetch.IsCompleted && TimeProvider.System.GetElapsedTime(_firstFetchAt) >= RetryPause))
-                (_firstFetchAt, _firstFetch) = (TimeProvider.System.GetTimestamp(), AskLibraryAsync().AsTask());
-            return new(_firstFetch);
+            if (_retry.IsCompleted)
+                _retry = AskLibraryAsync().AsTask();
         }
+
+        return new((null, problem));
     }
 
     /// <summary>
@@ -82,7 +86,7 @@ internal sealed class TokenIssuer
         }
         catch (Exception e) when (e is InvalidOperationException or OperationCanceledException)
         {
-            return (null, timeout.IsCancellationRequested ? "It didn't answer in time." : e.GetBaseException().Message);
+            return (null, timeout.IsCancellationRequested ? TooLate : e.GetBaseException().Message);
         }
     }
 

@@ -18,6 +18,7 @@ internal sealed partial class TokenValidator
     private readonly string _roleClaim;
     private readonly ILogger _logger;
     private string? _issuerProblem;
+    private string? _staleProblem;
 
     /// <exception cref="InvalidConfigurationException">The key file is missing or unusable.</exception>
     public TokenValidator(AdminApiSection section, ILogger logger)
@@ -53,6 +54,9 @@ internal sealed partial class TokenValidator
         (BaseConfiguration? document, string problem) = await _issuer!.FetchAsync().ConfigureAwait(false);
         if (document is null && Interlocked.Exchange(ref _issuerProblem, problem) != problem)
             LogNoKeys(_logger, problem);
+        if (document is not null && _issuer.Problem is var stale && stale != _staleProblem
+            && Interlocked.Exchange(ref _staleProblem, stale) != stale && stale is not null)
+            LogNotReloaded(_logger, $"admin_api.jwt_authority can't be read: {stale}");
         return document;
     }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.Logging.Abstractions;
 using ReplicatedState.AspNetCore.Health;
@@ -64,11 +65,37 @@ public abstract class IssuerOutageTests(string transport) : SecureClusterTest(tr
         var validator = new TokenValidator(new AdminApiSection { JwtAuthority = _authority }, NullLogger.Instance);
         long began = Stopwatch.GetTimestamp();
 
-        for (int i = 0; i < 100; i++)
+        for (int i = 0; i < 50; i++)
+        {
             Assert.Null(await validator.ReadKeysAsync());
+            await Task.Delay(10);
+        }
 
         // The library repeats a request once after the status 503.
-        Assert.InRange(requests, 1, 2 * (1 + Stopwatch.GetElapsedTime(began).TotalSeconds));
+        Assert.InRange(Volatile.Read(ref requests), 1, 2 * (1 + Stopwatch.GetElapsedTime(began).TotalSeconds));
+    }
+
+    [Fact]
+    public async Task A_failed_refresh_is_logged_and_the_former_keys_count()
+    {
+        using RSA key = RSA.Create(2048), unknown = RSA.Create(2048);
+        await using WebApplication issuer = await IssuerAsync(_authority, key, _ => _isUp);
+        using var log = new RecordedWarnings();
+        var validator = new TokenValidator(
+            new AdminApiSection { JwtAuthority = _authority, JwtAudience = "ledger" }, log.CreateLogger("tokens"));
+        Assert.NotNull(await validator.ReadKeysAsync());
+        _isUp = false;
+
+        Assert.Null(await SubjectAsync(unknown)); // an unknown key causes a refresh
+
+        await Eventually.HoldsAsync("the warning", async () => await SubjectAsync(key) == "ada" && !log.Messages.IsEmpty, static () => "");
+        Assert.Contains("keeps the keys for tokens from before", Assert.Single(log.Messages), StringComparison.Ordinal);
+
+        async Task<string?> SubjectAsync(RSA signer)
+        {
+            string token = Token(signer, _authority, "ledger", "viewer");
+            return (await validator.ValidateAsync(token, SHA256.HashData(Encoding.UTF8.GetBytes(token)))).Subject;
+        }
     }
 
     [Fact]

@@ -75,6 +75,20 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
     }
 
     [Fact]
+    public async Task A_node_without_the_keys_for_a_token_says_so_and_takes_an_API_key_instead()
+    {
+        IPage page = await browser.NewPageAsync();
+        await using WebApplication app = await StartProtectedAsync(issuer: $"http://127.0.0.1:{Ports.Take()}");
+        await page.GotoAsync($"{app.Urls.Single()}/admin/raft/ui");
+
+        await SignInAsync(page, "eyJhbGciOiJSUzI1NiJ9.e30.c2ln");
+        await Expect(page.Locator("#sign-in-error")).ToContainTextAsync("can't read the keys for tokens");
+        await SignInAsync(page, OperatorKey);
+
+        await Expect(page.Locator("#source")).ToContainTextAsync("signed in as ada");
+    }
+
+    [Fact]
     public async Task Under_another_prefix_a_viewer_sees_an_operator_acts_and_names_with_markup_stay_text()
     {
         IPage page = await browser.NewPageAsync();
@@ -221,7 +235,7 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
         await page.Keyboard.PressAsync("Enter");
     }
 
-    private async Task<WebApplication> StartProtectedAsync()
+    private async Task<WebApplication> StartProtectedAsync(string? issuer = null)
     {
         (int peerPort, int httpPort) = (Ports.Take(), Ports.Take());
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
@@ -231,6 +245,8 @@ public sealed class DashboardTests(DashboardBrowser browser) : IClassFixture<Das
             (consensus.BindPort, consensus.HttpPort, consensus.Storage.Path) = (peerPort, httpPort, _data);
             AdminApiSection api = consensus.AdminApi;
             (api.PathPrefix, api.EnableAuth, api.ApiKey) = ("/admin/raft", true, "the-key-of-the-administrator");
+            if (issuer is not null)
+                (api.JwtAuthority, api.JwtAudience) = (issuer, "bank");
             api.Users.Add(new UserEntry { Name = Markup, Role = "viewer", ApiKey = ViewerKey });
             api.Users.Add(new UserEntry { Name = "ada", Role = "operator", ApiKey = OperatorKey });
         }).AddStateMachine<KeyValueSample.KeyValueStore>().AddStateMachine<Bank>(Markup);

@@ -5,9 +5,10 @@ let authorization = {};
 
 /** The node has answered with an error. */
 export class Refusal extends Error {
-  constructor(status, message) {
+  constructor(status, message, code) {
     super(message);
     this.status = status;
+    this.code = code;
   }
 }
 
@@ -62,5 +63,5 @@ async function request(path, group, options) {
   // The application's own sign-in answers with its login page.
   if (response.type === 'opaqueredirect') throw new Refusal(302, 'The sign-in has ended, or lacks the right. Reload this page.');
   const problem = await response.json().catch(() => ({}));
-  throw new Refusal(response.status, problem.detail ?? `The answer has the status ${response.status}.`);
+  throw new Refusal(response.status, problem.detail ?? `The answer has the status ${response.status}.`, problem.code);
 }

@@ -27,7 +27,9 @@ async function follow() {
     const error = await showFrames(signal).catch(error => error);
     if (signal.aborted) return;
     withdrawActions();
-    if (error?.status === 401 || error?.status === 403) return askForCredential(error);
+    // A node that can't reach the issuer of tokens still takes an API key.
+    const lacksKeys = error?.code === 'CONSENSUS_UNREACHABLE' && hasCredential();
+    if (error?.status === 401 || error?.status === 403 || lacksKeys) return askForCredential(error);
     showLoss(error);
     await new Promise(resolve => setTimeout(resolve, retryMs));
   }
