@@ -8,8 +8,8 @@
 # BASELINE names the system that the ratios compare with, instead of dotnext.
 # The systems grpc and tcp are this project; so are journal (tcp with that store), native (journal, compiled ahead of time),
 # lean (journal, with the collector set to save memory), and, only on request, direct (journal, with a session in place of the client),
-# unsynced (tcp, acknowledging before it syncs), spinning (grpc, with .NET's default for its thread pool) and uncapped (journal, with
-# .NET's default for the heap's youngest generation).
+# unsynced (tcp, acknowledging before it syncs), spinning (grpc, with .NET's default for its thread pool), uncapped (journal, with
+# .NET's default for the heap's youngest generation) and merging (grpc, with small memory segments).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 systems=${SYSTEMS:-grpc tcp journal native lean dotnext kommander etcd hashicorp bare unreplicated} steps=${STEPS:-[0-9]+}
@@ -27,7 +27,7 @@ trap '{ kill -9 $(jobs -pr); wait; } 2>/dev/null || true; rm -rf "$data"' EXIT
 
 for system in $systems; do
   case $system in
-    grpc | tcp | journal | lean | direct | unsynced | spinning | uncapped | dotnext | kommander | bare | unreplicated) ;;
+    grpc | tcp | journal | lean | direct | unsynced | spinning | uncapped | merging | dotnext | kommander | bare | unreplicated) ;;
     native) dotnet publish KvNode -c Release -p:Native=true -o "$data/native" --nologo -v quiet >&2 ;;
     etcd) command -v etcd >/dev/null || refuse 'etcd is missing: apt-get install etcd-server' ;;
     hashicorp) (cd HashicorpNode && GO111MODULE=off GOPATH=/usr/share/gocode go build -o "$data/hashicorp") ||
@@ -56,6 +56,8 @@ run() {
     unsynced) CONSENSUS_STORAGE__SYNC_WRITES=false exec dotnet "$ours" "${place[@]}" --transport tcp ;;
     spinning) DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0x400 exec dotnet "$ours" "${place[@]}" --transport grpc ;;
     uncapped) DOTNET_GCGen0MaxBudget=0 CONSENSUS_STORAGE__TYPE=journal exec dotnet "$ours" "${place[@]}" --transport tcp ;;
+    merging) CONSENSUS_STORAGE__BADGER_OPTIONS__MEM_TABLE_SIZE=2MiB CONSENSUS_STORAGE__BADGER_OPTIONS__NUM_MEM_TABLES=2 \
+      exec dotnet "$ours" "${place[@]}" --transport grpc ;;
     native) CONSENSUS_STORAGE__TYPE=journal exec "$data/native/KvNode" "${place[@]}" --transport tcp ;;
     hashicorp) exec "$data/hashicorp" "$2" "$peers" "$3" "$data/$1$2" ;;
     etcd) exec etcd --name "n$2" --data-dir "$data/$1$2" --logger zap --log-level error \
